@@ -26,6 +26,7 @@ const LINUX = [
   'operations/every-operation',
   'operations/open-work',
   'plan/earlier-script',
+  'plan/snapshot-script',
   'plan/snapshots',
   'preflight/changeable',
   'preflight/gossip-key',

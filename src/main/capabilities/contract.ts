@@ -25,7 +25,7 @@ import type { RunScript } from '../probes/unprompted.js';
 
 export type CapabilityFacts = Pick<
   ReachableFacts,
-  'applications' | 'containerApi' | 'dns' | 'workloads' | 'registrar'
+  'applications' | 'containerApi' | 'dns' | 'workloads' | 'registrar' | 'snapshots'
 >;
 
 /** A host during preflight. */

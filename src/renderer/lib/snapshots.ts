@@ -1,6 +1,6 @@
 /** The snapshots of the open cluster. */
 
-import { ownSnapshots } from '../../shared/snapshots/label.js';
+import { newestFirst, ownSnapshots } from '../../shared/snapshots/label.js';
 import { useIdentity, useOffers } from '../stores/connection.js';
 import { useDocument, validText } from '../stores/document.js';
 import { useLive } from '../stores/live.js';
@@ -28,9 +28,7 @@ export function useSnapshots() {
     { enabled: enabled && connected },
   );
   const onHosts = all.data?.snapshots.filter(({ host }) => host !== undefined) ?? [];
-  const snapshots = [...(local.data?.snapshots ?? []), ...onHosts].sort((a, b) =>
-    b.takenAt.localeCompare(a.takenAt),
-  );
+  const snapshots = newestFirst([...(local.data?.snapshots ?? []), ...onHosts], Date.now());
   return {
     snapshots,
     /** Those of the cluster that the window shows: none while the address leads to one that is not accepted. */

@@ -76,10 +76,6 @@ const RELEASED: ReadonlyMap<string, string> = new Map([
     '# Whether the file with the secrets is whole. With an empty one Consul starts too, open to everybody.',
   ],
   [
-    '# Prune only the snapshots that this script saved, and always keep the newest.',
-    '# Only what this script has saved; the newest one always stays.',
-  ],
-  [
     '# Forwards .consul queries to the Consul agent on this host. Written by Raftyard.',
     '# Names below .consul are asked of the Consul agent on this host. Written by Raftyard.',
   ],

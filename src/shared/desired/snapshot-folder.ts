@@ -16,6 +16,28 @@ export const BESIDE_SNAPSHOTS = {
 /** Shell pattern for the archives of the timer's script, which are named by their time. */
 export const DAILY_SNAPSHOTS = '20??-??-??T??-??-??Z.snap';
 
+/** Files that say what the archives in a folder are. */
+export const FOLDER_MARKS = {
+  /** Contains the ID of the cluster that saved them. */
+  owner: '.owner',
+  /** Raftyard removed the cluster from the host, and left the folder. */
+  left: '.left',
+} as const;
+
+/** Suffix of the empty file that marks an archive as the last one from before a loss of data. */
+export const BEFORE_LOSS = '.before-loss';
+
+/** Shell patterns for everything that Raftyard keeps in the folder. The files that name its owner come last. */
+export const FOLDER_CONTENT: readonly string[] = [
+  DAILY_SNAPSHOTS,
+  `${DAILY_SNAPSHOTS}${BEFORE_LOSS}`,
+  BESIDE_SNAPSHOTS.kit,
+  BESIDE_SNAPSHOTS.versions,
+  BESIDE_SNAPSHOTS.record,
+  FOLDER_MARKS.left,
+  FOLDER_MARKS.owner,
+];
+
 /** Host paths of a cluster's timer and snapshots. */
 export interface SnapshotPaths {
   /** Name of the systemd units, without the suffix. */

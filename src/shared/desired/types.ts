@@ -183,8 +183,6 @@ export interface DesiredSnapshots {
   readonly at: string;
   /** Template of the file with the token; absent without ACLs. */
   readonly token?: string;
-  /** Contents that earlier releases wrote for the same document, by path. They are accepted until the host changes anyway. */
-  readonly released: Readonly<Record<string, string>>;
   /** The script, and systemd's units. */
   readonly files: readonly DesiredFile[];
 }

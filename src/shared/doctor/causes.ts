@@ -27,6 +27,7 @@ function rankOf(cause: Cause, { problems, causes }: LiveCase, outages: readonly 
   const { code, explains = () => false } = cause;
   if (!isFault(cause)) return 5;
   if (isOutOfSight(cause)) return 4;
+  if (code === 'data-lost') return 0;
   // The lost quorum is the finding that has a repair.
   const isPart =
     code === 'host-unreachable' &&

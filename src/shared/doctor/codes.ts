@@ -21,6 +21,10 @@ const SIGHT_CODES = {
 } as const;
 
 export const FAULT_CODES = {
+  'data-lost': entry(
+    msg`A datacenter has lost its data`,
+    msg`Restore a snapshot with consul snapshot restore, and find out what emptied the servers’ data directories.`,
+  ),
   'work-unfinished': entry(
     msg`A change to data or secrets is not finished`,
     msg`Repeat its command, or abandon it.`,
@@ -31,6 +35,10 @@ export const FAULT_CODES = {
   ...LOAD_FAULTS,
   ...SERVICE_CODES,
   ...PATH_FAULTS,
+  'snapshots-stopped': entry(
+    msg`No daily snapshot has been saved for a week`,
+    msg`Save a snapshot, and check the timers on the servers’ hosts.`,
+  ),
   ...SIGHT_CODES,
 } as const;
 

@@ -18,6 +18,7 @@ import { findingRedactor } from './report-redaction.js';
 import type { DoctorResult } from './result.js';
 import { agentsOf, type Case, type Cause } from './rules/case.js';
 import { RULES } from './rules/index.js';
+import { withoutEffectsOfLoss } from './rules/live.js';
 import type { Finding, InspectedEvidence, MutedRisk, Note } from './types.js';
 
 /** Returns whether a host is unreachable from this computer, while nothing in the cluster shows that its agent has failed. */
@@ -69,10 +70,8 @@ const isMutedBy = (finding: Finding) => (mute: MutedRisk) =>
 
 export function evaluate(evidence: InspectedEvidence, mutes: readonly MutedRisk[] = []): DoctorResult {
   const { start, notes, remarks } = caseOf(evidence);
-  const c = withCauses(
-    start,
-    RULES.flatMap(({ rules }) => rules),
-  );
+  const rules = RULES.flatMap((declared) => declared.rules);
+  const c = withoutEffectsOfLoss(withCauses(start, rules));
   // They come after the rules, which would take a cause at a node for a fault of its agent.
   const ofStatus = remarks.map(
     ({ severity: _severity, hint, ...note }): Cause => ({ ...note, next: hint, evidence: [] }),

@@ -19,6 +19,7 @@ function frequentErrors({ agents }: Case): Observation[] {
 /** Returns the code under which a problem of `status` is a finding of its own; undefined for a mere symptom. */
 function ownCode({ code, severity }: LiveProblem): FindingCode | undefined {
   if (code === 'disk-filling' && severity === 'error') return 'disk-full';
+  if (code === 'snapshot-old' && severity === 'error') return 'snapshots-stopped';
   if (code === 'dns-denied' && severity === 'error') return 'dns-hidden';
   const codes = severity === 'error' && code !== 'not-a-voter' ? FAULT_CODES : RISK_CODES;
   return Object.hasOwn(codes, code) ? (code as FindingCode) : undefined;

@@ -121,6 +121,7 @@ const MANAGED: Readonly<Partial<Record<FindingCode, Message>>> = {
     msg`Allow 8302 (TCP and UDP) and 8300/tcp between their servers, and check each host’s advertiseWan.`,
   ),
   'peer-address-changed': msg`Give the hosts their old addresses, or correct the document and recover the cluster${suggest('recover')}.`,
+  'data-lost': msg`Restore the newest snapshot from before the loss${suggest('snapshot-list')}. If Consul rejects your tokens, plan the document first${suggest('plan')}.`,
   'server-data-lost': msg`Restore their data directories, or recover from the server that still has its data${suggest('recover')}.`,
   'servers-down': msg`Start their hosts, and apply the document${apply}. Only if they are permanently lost, recover the others${suggest('recover')}.`,
   'stale-peer': msg`If it is permanently gone, remove the peer. Without a leader, that takes a recovery${suggest('recover')}.`,

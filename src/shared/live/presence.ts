@@ -1,4 +1,5 @@
 /** Determines whether a cluster is deployed, consistently for its cards, its hosts, the top bar and the inspector. Pure. */
+import { hasLostData } from './server-sets.js';
 import type { LiveNode, LiveProblemCode, LiveState } from './types.js';
 
 /** `unseen`: not checked yet, or no response; `absent`: checked, and nothing is deployed; `present`: at least part of it is deployed. */
@@ -33,6 +34,7 @@ export function nodePresence(
 /** Returns whether the cluster is deployed. */
 export function clusterPresence({ liveState, hostPresence }: LastObservation): Presence {
   if (liveState?.connection !== undefined && liveState.datacenters.length > 0) return 'present';
+  if (hasLostData(liveState?.problems ?? [])) return 'present';
   const nodes = (liveState?.datacenters ?? []).flatMap((datacenter) =>
     datacenter.nodes.filter(({ inTopology }) => inTopology).map(seenOf),
   );

@@ -4,6 +4,8 @@ import { actionsOf, type Message, msg, type Text } from '../text/index.js';
 import type { LiveProblem, LiveProblemCode, ProblemSeverity } from './types.js';
 
 const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
+  'data-lost': 'error',
+  'not-restored': 'warning',
   'work-unfinished': 'error',
   'run-unfinished': 'warning',
   stale: 'error',

@@ -92,6 +92,8 @@ const finishing = (problem: LiveProblem): readonly Remedy[] =>
 
 /** The rule for each problem on its own. `problemRows` puts better actions first if it knows the cause, such as starting stopped agents. */
 export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
+  'data-lost': suggestedBy,
+  'not-restored': suggestedBy,
   stale: () => [{ kind: 'check-hosts' }, HOST_LOGS],
   'no-leader': (problem) => [log(problem), PLAN],
   'leader-disputed': (problem) => [log(problem), PLAN],
@@ -146,7 +148,7 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'resolver-unreachable': { manual: msg`Raftyard does not recreate your containers.` },
   'autopilot-unhealthy': () => [{ kind: 'page', page: 'metrics' }],
   'version-unsupported': () => [{ kind: 'hint', action: 'upgrade' }],
-  'snapshot-old': () => [{ kind: 'back-up' }],
+  'snapshot-old': (problem) => [...suggestedBy(problem), { kind: 'back-up' }],
   'no-backups': () => [{ kind: 'back-up' }],
   'services-truncated': () => [{ kind: 'page', page: 'consul-ui' }],
   'node-maintenance': endMaintenance,

@@ -77,6 +77,7 @@ export function inOrderOfRepair(problems: readonly LiveProblem[]): LiveProblem[]
   const rankOf = (one: LiveProblem): number =>
     [
       one === newest && isFinishedBy(one, 'destroy'),
+      one.code === 'data-lost',
       needsRecovery(one),
       one.code === 'quorum-lost',
       one.code === 'work-unfinished',
@@ -94,9 +95,17 @@ const REMOVES_SERVERS: ReadonlySet<HintAction> = new Set<HintAction>([
   'wipe-returned',
 ]);
 
-/** Returns the actions that could remove one of several sets of servers, or that must wait for a wipe or an unfinished change. */
+/** Actions that would fail without the data, or leave an empty cluster that looks healthy. */
+const HIDES_LOSS: ReadonlySet<HintAction> = new Set<HintAction>(['apply', 'acl-reset', 'recover']);
+
+/** Returns whether a datacenter has lost its data. */
+export const hasLostData = (problems: readonly LiveProblem[]): boolean =>
+  problems.some(({ code }) => code === 'data-lost');
+
+/** Returns the actions that could remove one of several sets of servers, or that must wait for a wipe, a restore or an unfinished change. */
 export function unsafeActions(problems: readonly LiveProblem[]): ReadonlySet<HintAction> {
   if (isSplit(problems)) return REMOVES_SERVERS;
+  if (hasLostData(problems)) return HIDES_LOSS;
   const newest = problems.find(({ code }) => code === 'work-unfinished');
   const waits =
     newest === undefined ? problems.some(needsWipe) : !actionsOf(newest.hint ?? '').includes('apply');
@@ -108,7 +117,8 @@ export function withSafeHints(problems: readonly LiveProblem[]): readonly LivePr
   const unsafe = unsafeActions(problems);
   if (unsafe.size === 0) return problems;
   // Other unfinished changes need a leader, so the advice on a lost quorum stays.
-  const kept = isSplit(problems) || problems.some(needsRecovery) ? undefined : 'quorum-lost';
+  const kept =
+    isSplit(problems) || hasLostData(problems) || problems.some(needsRecovery) ? undefined : 'quorum-lost';
   return problems.map((one) => {
     const { hint = '', ...rest } = one;
     return one.code !== kept && actionsOf(hint).some((action) => unsafe.has(action)) ? rest : one;

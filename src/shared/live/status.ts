@@ -122,6 +122,7 @@ const SYMPTOMS: ReadonlySet<LiveProblemCode> = new Set([
 ]);
 /** Problems that account for such symptoms. */
 const CAUSES: ReadonlySet<LiveProblemCode> = new Set([
+  'data-lost',
   'host-unreachable',
   'docker-unavailable',
   'certificate-expired',

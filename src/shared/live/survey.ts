@@ -5,6 +5,7 @@ import type { IgnoredChange } from '../plan/adopted/old-files.js';
 import type { GoneServer } from '../plan/facts.js';
 import { WORK_KINDS, WORK_STATES } from '../plan/open-work/record.js';
 import type { KeyringFacts } from '../plan/security/keyring-types.js';
+import { type FolderFacts, isArchiveName } from '../probes/snapshot-folder.js';
 import { msg } from '../text/index.js';
 import {
   date,
@@ -94,6 +95,24 @@ export const workSummary = z.object({
   onlyApplyLeft: flag.optional(),
 });
 
+const snapshotFolder = schemaOf<FolderFacts>()(
+  z.object({
+    owner: name.exactOptional(),
+    left: z.literal(true).exactOptional(),
+    unread: z.literal(true).exactOptional(),
+    archives: list(
+      z.object({
+        file: name.refine(isArchiveName),
+        index: number,
+        servers: names,
+        beforeLoss: flag,
+        future: z.literal(true).exactOptional(),
+      }),
+      100,
+    ),
+  }),
+);
+
 /** What a host reports about itself. */
 const health = z.object({
   vitals: z.object({ clockOffsetMs: time, latencyMs: time, diskFreeBytes: number }),
@@ -102,6 +121,16 @@ const health = z.object({
   gone: list(schemaOf<GoneServer>()(z.object({ node: name, id: name, since: date })), 1000),
   /** The last run of the timer that saves daily snapshots; absent if there was none. */
   snapshot: z.object({ at: date, failed: flag }).exactOptional(),
+  /** When the last daily snapshot was saved, if the run after it has failed. */
+  lastSaved: date.exactOptional(),
+  /** The folder of the cluster's daily snapshots. */
+  folder: snapshotFolder.exactOptional(),
+  /** The datacenter that this host records as deployed. */
+  datacenter: name.exactOptional(),
+  /** When the last restore that this host records ended. */
+  restoredAt: date.exactOptional(),
+  /** The host records a server at an address where the document has none. */
+  serversMoved: z.literal(true).exactOptional(),
   /** When this host's state file was last changed, if it records the timer. */
   timerSince: date.exactOptional(),
   /** The document asks for a timer, but the host's state records none. */
@@ -192,6 +221,10 @@ const host = z.object({
   ).optional(),
   /** Only for a server that has no leader. */
   cause: cause.optional(),
+  /** Only for a server that Raftyard manages, and that does not report a leader and its own state. */
+  data: reading(
+    z.object({ isEmpty: flag, nodeId: name.optional(), folder: snapshotFolder.optional() }),
+  ).exactOptional(),
   failedContainers: reading(list(failedContainer, 1000)).optional(),
   /** The services of the crashed containers that have no healthy instance. */
   lostServices: reading(names).optional(),
@@ -222,6 +255,8 @@ export const survey = z.object({
   serverSets: reading(list(z.object({ datacenter: name, sets: list(serverSet, MAX_SERVERS) }), 100)),
   /** The snapshots on this computer. `backup`: not a safety snapshot. */
   snapshots: reading(list(z.object({ datacenter: name, takenAt: date, backup: flag }), 100_000)),
+  /** The snapshot of each datacenter that a restore would take from this computer. */
+  toRestore: list(z.object({ datacenter: name, name, takenAt: date }), 100).exactOptional(),
 });
 
 export type UnsyncedCheck = z.output<typeof unsynced>;

@@ -179,6 +179,8 @@ export type LiveProblemCode =
   | 'certificate-not-loaded'
   | 'snapshot-old'
   | 'no-backups'
+  | 'data-lost'
+  | 'not-restored'
   | 'node-id-differs'
   | 'node-differs'
   | 'token-rejected'

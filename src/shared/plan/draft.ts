@@ -1,10 +1,12 @@
 /** A plan under construction: its inputs, and what the phases have computed and added so far. */
+
 import type { DesiredNode } from '../desired/types.js';
 import type { Topology } from '../topology/types.js';
 import { PlanBuilder, type Written } from './builder.js';
 import type { Membership } from './cluster/former-nodes.js';
 import type { Facts } from './facts.js';
 import type { Datacenter, NodeWork } from './host/work.js';
+import type { LostDatacenter } from './lost-data/text.js';
 import type { PlanOptions } from './options.js';
 import type { CaProgress } from './security/ca-progress.js';
 import type { RollOut } from './security/stages.js';
@@ -23,6 +25,10 @@ export interface Draft extends Written {
   readonly ca?: CaProgress;
   /** Current and former nodes. */
   readonly membership: Membership;
+  /** The datacenters that had data, and have lost it. */
+  readonly lost: readonly LostDatacenter[];
+  /** Names of the datacenters that this plan sets up without data. */
+  readonly emptied: ReadonlySet<string>;
   /** Datacenters with the nodes that can be worked on; empty before the hosts are prepared. */
   readonly datacenters: readonly Datacenter[];
   /** Steps before which no agent is stopped, such as those that save snapshots before an upgrade. */

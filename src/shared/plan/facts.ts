@@ -6,6 +6,7 @@ import type { LogState } from '../desired/agent-config/log.js';
 import type { RegisteredService, Stage } from '../desired/types.js';
 import type { ErrorEnvelope } from '../errors.js';
 import type { BlockedService } from '../probes/own-host.js';
+import type { FolderFacts } from '../probes/snapshot-folder.js';
 import type { Gap } from '../reading.js';
 import type { OpenableFirewall } from '../shell/firewall.js';
 import type { KeptIn } from '../shell/packet-filter.js';
@@ -225,7 +226,10 @@ export interface ReachableFacts extends ObstacleFacts {
     /** As for a container; collected only if no container uses the volume. */
     readonly offForS?: number;
     readonly wal?: true;
+    readonly hasRaftData?: false;
   };
+  /** The folder of daily snapshots in the working directory; absent if it has none. */
+  readonly snapshots?: FolderFacts;
   readonly addresses: readonly {
     readonly interface: string;
     readonly address: string;
@@ -316,6 +320,8 @@ export interface AgentFacts {
   readonly peers: readonly string[];
   /** Its ID in gossip and Raft; absent if this Consul does not report it. */
   readonly nodeId?: string;
+  /** Last index of a server's Raft log; absent if this Consul does not report it. */
+  readonly lastIndex?: number;
   /** Collected only from servers without a leader, and from stalled ones. */
   readonly raft?: {
     /** It names a leader, but its log has no entry of that leader's term. */

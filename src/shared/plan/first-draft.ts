@@ -10,6 +10,7 @@ import { desiredOn } from './discovered.js';
 import type { Draft } from './draft.js';
 import type { Facts } from './facts.js';
 import { withAcceptedScripts } from './host/earlier-script.js';
+import { hasNoData, lostDatacenters } from './lost-data/facts.js';
 import type { PlanOptions } from './options.js';
 import { withCaProgress } from './security/ca-progress.js';
 import { mustKeepGossipKeys } from './security/kept-gossip-keys.js';
@@ -28,6 +29,10 @@ export function draftOf(topology: Topology, observed: Facts, options: PlanOption
   const { nodes, ca } = withCaProgress(desired, facts, options.secrets);
   const rotate = options.secrets?.rotate === true && !mustKeepGossipKeys(facts, options.secrets);
   const rollOut = rollOutOf(nodes, facts, rotate);
+  const lost = lostDatacenters(topology, observed, options.known);
+  const startsEmpty = (name: string): boolean =>
+    hasNoData(topology, observed, name) ||
+    (options.startEmpty?.includes(name) === true && lost.some(({ datacenter }) => datacenter === name));
   return {
     topology,
     facts,
@@ -37,6 +42,8 @@ export function draftOf(topology: Topology, observed: Facts, options: PlanOption
     rollOut,
     ...(ca && { ca }),
     membership: membershipOf(topology, nodes, facts),
+    lost,
+    emptied: new Set(topology.datacenters.map(({ name }) => name).filter(startsEmpty)),
     datacenters: [],
     saved: [],
     ordered: { proven: [], ended: [], given: undefined },

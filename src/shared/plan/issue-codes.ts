@@ -48,6 +48,7 @@ export type IssueCode =
   | 'work-unfinished'
   | 'unknown-members'
   | 'data-loss'
+  | 'data-lost'
   | 'data-moves'
   | 'data-unused'
   | 'data-of-newer'
@@ -114,6 +115,7 @@ export type IssueCode =
   | 'keyless'
   | KeyringIssueCode
   | 'kits-outdated'
+  | 'last-copy'
   | 'leave-waits'
   | 'led'
   | 'legacy-tokens'

@@ -114,10 +114,14 @@ export function outlineOf(plan: Plan, lastMs?: number): readonly OutlineLine[] {
   const open = where(isOne('firewall-disable'), 'host');
   const wiped = where(isOne('volume-remove'), 'node');
   const lost = where((action) => action.kind === 'snapshot-timer' && action.folder !== undefined, 'host');
+  const copied = issues.flatMap(({ code, host }) => (code === 'last-copy' ? (host ?? []) : []));
   const line = (names: readonly string[], text: Message, lasting = false): readonly OutlineLine[] =>
     names.length === 0 ? [] : [{ text, lasting }];
   const emptied = where(isOne('volume-remove'), 'host');
   return [
+    ...issues.flatMap(({ code, message }) =>
+      code === 'data-lost' ? [{ text: msg`${message}.`, lasting: false }] : [],
+    ),
     ...issues.flatMap(({ code, message }) =>
       code === NO_SNAPSHOT || code === 'split-servers' ? [{ text: msg`${message}.`, lasting: true }] : [],
     ),
@@ -125,6 +129,10 @@ export function outlineOf(plan: Plan, lastMs?: number): readonly OutlineLine[] {
       action.kind === 'data-backup' || (action.kind === 'snapshot' && action.source !== undefined)
         ? [{ text: msg`First: ${title}.`, lasting: false }]
         : [],
+    ),
+    ...line(
+      copied,
+      msg`Downloads the last copies of the data from ${nameList(copied)} before it deletes their snapshots.`,
     ),
     ...line(started, msg`Starts ${byRole ? agentsByRole(created) : agentsNamed(started)}.`),
     ...line(restarted, msg`Restarts ${agentsNamed(restarted)}.`),

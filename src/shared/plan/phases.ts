@@ -34,6 +34,8 @@ import { moveWorkdirs } from './host/workdir-move.js';
 import { limitIssues } from './limit.js';
 import { lineageIssues } from './lineage/issues.js';
 import { checkListen } from './listen.js';
+import { hasJustLostData } from './lost-data/facts.js';
+import { lostDataIssues } from './lost-data/issues.js';
 import { networkIssues } from './networks.js';
 import { withSafetySnapshots } from './safety-snapshots.js';
 import { addTokens } from './security/acl.js';
@@ -94,18 +96,25 @@ const openFormerFirewalls = findingPhase((builder, draft) => ({
 const reregisterNodes = phase(addNodeRegistration);
 
 /** Prepares every host with the steps that depend on no other host. */
-const prepareHosts = findingPhase((builder, { topology, nodes, facts, rollOut, membership, options }) => ({
-  datacenters: topology.datacenters.map(({ name }) =>
-    prepareDatacenter(
-      name,
-      nodes.filter(({ datacenter }) => datacenter === name),
-      facts,
-      { ...options, rollOut, membership },
-      topology,
-      builder,
+const prepareHosts = findingPhase(
+  (builder, { topology, nodes, facts, rollOut, membership, options, emptied }) => ({
+    datacenters: topology.datacenters.map(({ name }) =>
+      prepareDatacenter(
+        name,
+        nodes.filter(({ datacenter }) => datacenter === name),
+        facts,
+        {
+          ...options,
+          rollOut,
+          membership,
+          lostData: emptied.has(name) || hasJustLostData(topology, facts, name),
+        },
+        topology,
+        builder,
+      ),
     ),
-  ),
-}));
+  }),
+);
 
 /** Returns the function that adds the steps creating tokens, for whichever phase needs them first. */
 const tokenMaker =
@@ -304,6 +313,7 @@ const snapshotBeforeDataLoss: Phase = (draft) => ({
 
 /** Phases in order; each appends its steps and issues, except the last two, whose steps come first. */
 export const APPLY = {
+  checkLostData: phase(lostDataIssues),
   checkLineage: phase(lineageIssues),
   checkAdoption,
   checkDocument,

@@ -23,7 +23,7 @@ function relevant(facts: HostFacts): unknown {
   if (!facts.reachable) return { reachable: false };
   const { updated: _updated, ...state } = facts.workdir.state ?? { updated: '' };
   const due = restartDueOf(facts);
-  const { offForS: _off, ...volume } = facts.volume ?? {};
+  const { offForS: _off, hasRaftData: _hasData, ...volume } = facts.volume ?? {};
   // The registry's response may time out or vary; its consequences are already issues of the plan.
   const { pullable: _pullable, schema1: _schema1, pullProblem: _problem, ...image } = facts.image ?? {};
   // It only leads to a note, and saved plans of releases lack it.

@@ -1,4 +1,5 @@
 /** Saves a server's data before all other steps of a plan that deletes it: as a snapshot, or else as a copy of its data directory. */
+
 import { imageFamily } from '../consul/index.js';
 import { primaryDatacenter } from '../desired/index.js';
 import { commandLine } from '../shell/quote.js';
@@ -12,6 +13,7 @@ import { disruptionsOf } from './cluster/disruption.js';
 import { temporaryName } from './cluster/taken-back.js';
 import { addBackup, backupOf } from './data-backups.js';
 import type { AgentFacts, ContainerFacts, Facts } from './facts.js';
+import { withLastCopies } from './lost-data/last-copies.js';
 import { type FoundServer, losesData, serversOn } from './server-data.js';
 import type { RunningServer, SnapshotAccess, SnapshotRefusal } from './snapshot-source.js';
 import type { PlanIssue, Step } from './types.js';
@@ -327,9 +329,11 @@ export function withSafetySnapshots(
   const replaced = written.steps.flatMap(({ id, action }) =>
     action.kind === 'snapshot' && covered.has(action.datacenter) ? [id] : [],
   );
-  return {
+  const saving = {
     steps: ids.length === 0 ? written.steps : snapshotsFirst(builder.steps, ids, replaced),
     issues: [...issues, ...written.issues],
     last: written.last,
   };
+  const surviving = all.filter((one) => !losing.includes(one) || covered.has(one.datacenter ?? ''));
+  return withLastCopies(saving, facts, surviving);
 }

@@ -81,6 +81,7 @@ const BEGINS: Partial<Record<StepKind, Phase>> = {
   autopilot: 'configure',
   'registrar-run': 'configure',
   'snapshot-timer': 'configure',
+  'snapshot-spare': 'configure',
   'baseline-check': 'verify',
 };
 

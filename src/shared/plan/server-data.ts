@@ -1,4 +1,5 @@
 /** The servers found on the hosts, and the steps that delete their data. */
+
 import { DEFAULT_DATACENTER, imageFamily, parseAgentCommand } from '../consul/index.js';
 import { CLUSTER_LABEL, NODE_LABEL } from '../desired/labels.js';
 import { groupBy } from '../group-by.js';
@@ -6,7 +7,8 @@ import { oncePer } from '../memo.js';
 import { allNodes } from '../topology/index.js';
 import type { Topology } from '../topology/types.js';
 import { returnedServers } from './cluster/gone.js';
-import type { AgentFacts, ContainerFacts, Facts, ReachableFacts } from './facts.js';
+import type { AgentFacts, ContainerFacts, Facts, HostFacts, ReachableFacts } from './facts.js';
+import { isInspected } from './host/containers.js';
 import { STEP_KINDS } from './step-kinds.js';
 import type { StepAction } from './types.js';
 
@@ -54,6 +56,14 @@ export const isBlank = (container: ContainerFacts | undefined, { agent }: Reacha
   agent === undefined || container?.running !== true
     ? container?.hasRaftData === false
     : agent.leader === '' && agent.peers.length === 0;
+
+/** Returns whether a host was inspected, and has no data of a server of the cluster. */
+export function isEmptyHost(found: HostFacts | undefined, clusterId: string): boolean {
+  if (!isInspected(found)) return false;
+  const own = found.containers.filter(({ labels }) => labels[CLUSTER_LABEL] === clusterId);
+  if (own.length > 0) return own.every((container) => !runsServer(container) || isBlank(container, found));
+  return found.volume?.labels[CLUSTER_LABEL] !== clusterId || found.volume.hasRaftData === false;
+}
 
 const nodesOf = oncePer((topology: Topology) => {
   const nodes = allNodes(topology);

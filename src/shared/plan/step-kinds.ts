@@ -98,6 +98,7 @@ const TABLE: { readonly [Kind in StepKind]: Row } = {
   snapshot:            ['none',      'none',     'keeps',   'no',      'no',      null, []],
   'data-backup':       ['none',      'none',     'keeps',   'no',      'no',      null, []],
   'snapshot-timer':    ['host',      'none',     'keeps',   'no',      'no',      null, []],
+  'snapshot-spare':    ['host',      'none',     'keeps',   'no',      'no',      null, []],
   'registrar-run':     ['host',      'none',     'keeps',   'confirm', 'no',      3,    ['revoking']],
   'registrar-remove':  ['host',      'none',     'keeps',   'confirm', 'no',      3,    ['revoking']],
   join:                ['none',      'none',     'keeps',   'no',      'no',      null, []],

@@ -326,9 +326,15 @@ export type StepAction =
       readonly unit: string;
       readonly on: boolean;
       readonly folder?: string;
+      /** What is downloaded from that folder first: the archives from before losses, or also the newest. Absent: nothing. */
+      readonly download?: 'before-loss' | 'newest';
+      /** A folder that stays, although the cluster is removed from the host. */
+      readonly leaves?: string;
       /** Script that revokes the permissions of the timers' tokens. */
       readonly revoke?: string;
     }
+  /** Marks an archive on the host as the last one from before a loss of data. */
+  | { readonly kind: 'snapshot-spare'; readonly folder: string; readonly file: string }
   /** Checks from the host that Consul's DNS answers at this address. */
   | { readonly kind: 'dns-check'; readonly address: string; readonly port: number; readonly name: string }
   | ResolverAction

@@ -169,7 +169,12 @@ export function mergedRuns(lists: readonly (readonly RecordedRun[])[]): readonly
   return [...found.values()].sort((a, b) => b.at.localeCompare(a.at));
 }
 
-/** Returns whether a completed run has started agents, and no destroy has followed. @param runs latest first */
-export const isDeployed = (runs: readonly PastRun[]): boolean =>
+const lastDeployOrDestroy = (runs: readonly PastRun[]): PastRun['kind'] | undefined =>
   runs.find(({ kind, agents = 0, end }) => kind === 'destroy' || (agents > 0 && end?.result === 'done'))
-    ?.kind === 'apply';
+    ?.kind;
+
+/** Returns whether a completed run has started agents, and no destroy has followed. @param runs latest first */
+export const isDeployed = (runs: readonly PastRun[]): boolean => lastDeployOrDestroy(runs) === 'apply';
+
+/** Returns whether a destroy has run, and no completed run has started agents since. @param runs latest first */
+export const isDestroyed = (runs: readonly PastRun[]): boolean => lastDeployOrDestroy(runs) === 'destroy';

@@ -1,4 +1,5 @@
 /** What tells one snapshot from another, in the same words everywhere. */
+import { groupBy } from '../group-by.js';
 import {
   exactTimeText,
   format,
@@ -20,6 +21,7 @@ const REASONS = {
   'before-recovery': msg`Before recovery`,
   'before-adoption': msg`Before adoption`,
   'before-change': msg`Before server change`,
+  'last-copy': msg`Last copy from a host`,
 };
 
 export type SnapshotReason = keyof typeof REASONS;
@@ -28,13 +30,31 @@ export const STALE_NOTE = msg`This snapshot is stale: no leader confirmed it, so
 
 export const OTHER_CLUSTER_MARK = msg`another cluster{#snapshot}`;
 
+/** A host's clock may be a little ahead of this computer's. */
+const CLOCK_SLACK_MS = 10 * 60_000;
+
+/** Returns whether a wrong clock has dated a snapshot. */
+export const isInFuture = ({ takenAt }: Pick<StoredSnapshot, 'takenAt'>, now: number): boolean =>
+  Date.parse(takenAt) > now + CLOCK_SLACK_MS;
+
+/** Sorts snapshots, newest first. Those that are dated in the future come last, so that they hide no other. */
+export const newestFirst = (snapshots: readonly StoredSnapshot[], now: number): StoredSnapshot[] =>
+  snapshots.toSorted(
+    (a, b) => Number(isInFuture(a, now)) - Number(isInFuture(b, now)) || b.takenAt.localeCompare(a.takenAt),
+  );
+
 /** Leaves out the snapshots of other clusters that the document's address has led to. */
 export const ownSnapshots = (snapshots: readonly StoredSnapshot[]): StoredSnapshot[] =>
   snapshots.filter(({ otherCluster }) => otherCluster !== true);
 
 /** Returns why a snapshot was saved. A reason from a newer Raftyard is shown as recorded. */
-export const reasonText = ({ reason }: Pick<StoredSnapshot, 'reason'>): Text | undefined =>
-  Object.entries(REASONS).find(([name]) => name === reason)?.[1] ?? reason;
+export const reasonText = ({
+  reason,
+  beforeLoss,
+}: Pick<StoredSnapshot, 'reason' | 'beforeLoss'>): Text | undefined =>
+  beforeLoss
+    ? msg`Before data loss`
+    : (Object.entries(REASONS).find(([name]) => name === reason)?.[1] ?? reason);
 
 /** Returns the number of keys in an archive; undefined if its state has an unknown form. */
 export const keyCountOf = ({ records }: Pick<SnapshotContent, 'records'>): number | undefined =>
@@ -45,7 +65,10 @@ export const keyCountText = (count: number, language: Language): Message =>
 
 /** Returns one line for a snapshot, such as `Mar 4, 2026, 17:05:09 · Before restore · stale · 12 keys · this computer`. */
 export function snapshotLabel(
-  snapshot: Pick<StoredSnapshot, 'takenAt' | 'reason' | 'stale' | 'keyCount' | 'host' | 'otherCluster'>,
+  snapshot: Pick<
+    StoredSnapshot,
+    'takenAt' | 'reason' | 'beforeLoss' | 'stale' | 'keyCount' | 'host' | 'otherCluster'
+  >,
   language: Language,
 ): string {
   const { takenAt, stale, keyCount, host, otherCluster } = snapshot;
@@ -69,4 +92,16 @@ export function snapshotLabel(
 export function snapshotToOffer(snapshots: readonly StoredSnapshot[]): StoredSnapshot | undefined {
   const own = ownSnapshots(snapshots);
   return own.find(({ stale, reason }) => !stale && reason !== 'before-restore') ?? own[0];
+}
+
+/** Returns the snapshot to offer for each datacenter, without those that are dated in the future. @param snapshots newest first */
+export function snapshotsToRestore(
+  snapshots: readonly StoredSnapshot[],
+  now: number,
+): Pick<StoredSnapshot, 'datacenter' | 'name' | 'takenAt'>[] {
+  const past = snapshots.filter((one) => !isInFuture(one, now));
+  return [...groupBy(past, ({ datacenter }) => datacenter)].flatMap(([datacenter, own]) => {
+    const offered = snapshotToOffer(own);
+    return offered === undefined ? [] : { datacenter, name: offered.name, takenAt: offered.takenAt };
+  });
 }

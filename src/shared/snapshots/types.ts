@@ -42,6 +42,8 @@ export interface SnapshotRecord {
   readonly stale: boolean;
   /** Why it was saved: `manual`, `scheduled`, `before-restore`, `before-upgrade`, …; absent in records of earlier versions. */
   readonly reason?: string;
+  /** It is the last one from before a loss of data, so pruning spares it. */
+  readonly beforeLoss?: true;
   /** Number of keys in its KV store; absent if they were not counted, as on a host. */
   readonly keyCount?: number;
   readonly index: number;

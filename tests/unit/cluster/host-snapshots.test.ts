@@ -3,16 +3,20 @@ import { spawnSync } from 'node:child_process';
 import {
   chmodSync,
   copyFileSync,
+  existsSync,
   mkdirSync,
   readdirSync,
   readFileSync,
+  rmSync,
   statSync,
   symlinkSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { removeSnapshots } from '../../../src/main/capabilities/scheduled-snapshots/removal.js';
+import type { StepContext } from '../../../src/main/engine/apply/context.js';
 import { putBeside } from '../../../src/main/engine/snapshots/host-folder.js';
 import type { HostConnection, HostConnector } from '../../../src/main/host/types.js';
 import {
@@ -21,7 +25,8 @@ import {
   findSnapshots,
   isOnHost,
 } from '../../../src/main/operations/snapshot/on-hosts.js';
-import { kitOf, recordOf } from '../../../src/main/store/snapshots/index.js';
+import { kitOf, listSnapshots, recordOf } from '../../../src/main/store/snapshots/index.js';
+import { english, type Message } from '../../../src/shared/text/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';
 import { threeServers } from '../plan/fixture.js';
@@ -69,10 +74,10 @@ it('lists host snapshots with index, size and time, downloads them with metadata
   const files = savedOnHost();
   const { snapshots } = await findSnapshots(topology, context);
   expect(snapshots).toMatchObject([
-    { name: `${first}:${files[1]}`, takenAt: '2099-12-22T03:04:05.000Z' },
     { name: `${first}:${files[0]}`, index: 54, size: statSync(REAL).size, host: first },
+    { name: `${first}:${files[1]}`, takenAt: '2099-12-22T03:04:05.000Z' },
   ]);
-  const [latest, older] = snapshots.map(({ name }) => name);
+  const [older, latest] = snapshots.map(({ name }) => name);
   expect([latest, older].map((name) => isOnHost(name ?? ''))).toEqual([true, true]);
 
   const saved = await downloadSnapshot(topology, older ?? '', {}, context);
@@ -107,10 +112,11 @@ it('stores restore metadata beside scheduled snapshots, and downloads it with th
   for (const file of ['cluster.json', 'recovery-kit.json', 'versions'])
     expect(statSync(join(folder, file)).mode & 0o777).toBe(0o600);
   expect(readFileSync(join(folder, 'versions'), 'utf8').split('\n')).toHaveLength(2);
-  expect(statSync(folder).mtimeMs).toBe(1_800_000_001_000);
+  // An archive that is dated in the future does not count.
+  expect(statSync(folder).mtimeMs).toBe(1_800_000_000_000);
 
   const { snapshots } = await findSnapshots(topology, context);
-  const [newer, older] = snapshots.filter(({ host }) => host !== undefined);
+  const [older, newer] = snapshots.filter(({ host }) => host !== undefined);
   // Nobody recorded what ran when the older one was saved.
   expect([newer?.consul, older?.consul]).toEqual(['1.8.7', '']);
   const saved = await downloadSnapshot(topology, newer?.name ?? '', { out: join(home, latest) }, context);
@@ -126,6 +132,67 @@ it('stores restore metadata beside scheduled snapshots, and downloads it with th
     code: 'io',
   });
   expect(readFileSync(theirs, 'utf8')).toBe('untouched');
+});
+
+describe('removing a folder', () => {
+  const [OLD, SPARED, NEWEST, FUTURE] = ['2020-01-01', '2020-01-02', '2020-01-03', '2099-01-01'].map(
+    (day) => `${day}T03-00-00Z.snap`,
+  );
+
+  /** Returns a host with four archives and a kit, and a function that removes them and returns the run's notes. */
+  async function hostOf(id: string, owner = id) {
+    const own = { ...topology, id, workdir: join(home, id) };
+    const at = (name = ''): string => join(own.workdir, 'snapshots', name);
+    mkdirSync(at(), { recursive: true });
+    for (const file of [OLD, SPARED, NEWEST, FUTURE]) copyFileSync(REAL, at(file));
+    writeFileSync(at(`${SPARED}.before-loss`), '');
+    writeFileSync(at('recovery-kit.json'), 'sealed');
+    writeFileSync(at('.owner'), `${owner}\n`);
+    const { connection } = await context.connector.connect(topology.hosts[0] as HostConnection['host']);
+    const remove = async (wanted?: 'before-loss' | 'newest'): Promise<string[]> => {
+      const notes: Message[] = [];
+      const step = { topology: own, connection, signal: new AbortController().signal, apply: { notes } };
+      await removeSnapshots({ ...step, output: () => undefined } as unknown as StepContext, wanted);
+      return notes.map(english);
+    };
+    return { own, at, remove };
+  }
+
+  it.each([
+    ['before-loss', ['2020-01-02']],
+    ['newest', ['2099-01-01', '2020-01-03', '2020-01-02']],
+    [undefined, []],
+  ] as const)(
+    'first downloads, with their kit, the archives that it is told to: %s',
+    async (wanted, days) => {
+      const { own, at, remove } = await hostOf(`download-${wanted}`);
+      expect(await remove(wanted)).toHaveLength(days.length);
+      expect(existsSync(at())).toBe(false);
+      const copies = await listSnapshots(own.id);
+      expect(copies.map(({ takenAt }) => takenAt.slice(0, 10))).toEqual(days);
+      for (const { path } of copies) expect(readFileSync(kitOf(path) ?? '', 'utf8')).toBe('sealed');
+    },
+  );
+
+  it('leaves everything and says so if an archive is damaged, and finishes once that is removed', async () => {
+    const { own, at, remove } = await hostOf('damaged');
+    writeFileSync(at(NEWEST), readFileSync(REAL).subarray(0, 2000));
+    const before = readdirSync(at());
+    expect((await remove('newest')).at(-1)).toMatch(/snapshots stays on docker01.*it is truncated/);
+    expect(readdirSync(at()).sort()).toEqual([...before, '.left'].sort());
+    rmSync(at(NEWEST));
+    await remove('newest');
+    expect(existsSync(at())).toBe(false);
+    expect(await listSnapshots(own.id)).toHaveLength(2);
+  });
+
+  it('neither lists nor deletes the archives of another cluster', async () => {
+    const { own, at, remove } = await hostOf('newcomer', 'another');
+    const before = readdirSync(at());
+    expect((await findSnapshots(own, context)).snapshots).toEqual([]);
+    await expect(remove()).rejects.toThrow('another cluster');
+    expect(readdirSync(at())).toEqual(before);
+  });
 });
 
 /** A host that answers with this. */

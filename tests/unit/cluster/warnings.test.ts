@@ -101,12 +101,12 @@ describe('a host', () => {
 
   it('warns about clock skew, low disk space, and failed or old snapshots', async () => {
     const now = Math.round(Date.now() / 1000);
-    expect(await hostProblems(answer(0, 5_000_000, 'snapshot=success', `snapshots=${now}`))).toEqual([]);
+    expect(await hostProblems(answer(0, 5_000_000, `snapshot-folder=${now}`))).toEqual([]);
     expect(await hostProblems(answer(-90_000, 100_000))).toEqual([
       "warning host-node1: Only 0.1 GiB free for Docker's data",
       "warning host-node1: Its clock is 90 s behind this computer's",
     ]);
-    expect(await hostProblems(answer(0, 5_000_000, 'snapshot=exit-code', `snapshots=${now}`))).toEqual([
+    expect(await hostProblems(answer(0, 5_000_000, `snapshot-failed=${now}`))).toEqual([
       'warning host-node1 could not save its last daily snapshot',
     ]);
     await expect(read('nonsense')).rejects.toThrow('cannot be read');
@@ -132,11 +132,17 @@ describe('a host', () => {
     mkdirSync(join(workdir, '.raftyard'));
     mkdirSync(join(workdir, 'snapshots'));
     // The folder itself has just changed, as after a failed run.
-    for (const name of ['2023-11-13T22-13-20Z.snap', '2023-11-14T22-13-20Z.snap', 'mine.snap'])
+    for (const name of [
+      '2023-11-13T22-13-20Z.snap',
+      '2023-11-14T22-13-20Z.snap',
+      '2099-01-01T00-00-00Z.snap',
+      'mine.snap',
+    ])
       writeFileSync(join(workdir, 'snapshots', name), '');
     const state = {
       ...{ version: 1, clusterId: topology.id, clusterName: 'shop', node: 'node1', since: '', updated: '' },
       ...{ lastPlan: '', rules: [], firewallDisabled: false, files: [], madeWorkdir: true, gone },
+      snapshots: true,
     };
     writeFileSync(join(workdir, '.raftyard/state.json'), JSON.stringify(state));
     const hostHealth = await read();
@@ -145,13 +151,19 @@ describe('a host', () => {
       1000 + (hostHealth.vitals?.latencyMs ?? 0),
     );
     expect(hostHealth.vitals?.diskFreeBytes).toBeGreaterThan(0);
-    const old = 'warning the last snapshot of dc1 was saved at 2023-11-14T22:13:20.000Z';
-    expect(findings([hostHealth])).toContain(old);
-    // One recent snapshot anywhere is enough.
     const latest = (hours: number) => new Date(Date.now() - hours * 3600_000).toISOString();
+    const stopped = 'error the hosts of dc1 have saved no daily snapshot for more than a week';
+    expect(findings([hostHealth], [latest(1)])).toContain(stopped);
+    const failing = { ...hostHealth, snapshot: { at: latest(1), failed: true } };
+    expect(findings([{ ...failing, lastSaved: latest(169) }])).toContain(stopped);
+    expect(findings([{ ...failing, lastSaved: latest(167) }])).not.toContain(stopped);
+    expect(findings([hostHealth, null])).not.toContain(stopped);
+    const late = { ...hostHealth, snapshot: { at: latest(167), failed: false } };
+    expect(findings([late])).toContain(`warning the last snapshot of dc1 was saved at ${late.snapshot.at}`);
+    // Within a week, one recent snapshot anywhere is enough.
     const aboutAge = (...given: Parameters<typeof findings>) =>
       findings(...given).filter((text) => text.includes('snapshot'));
-    for (const timers of [[hostHealth], []]) {
+    for (const timers of [[late], []]) {
       expect(aboutAge(timers, [latest(47)])).toEqual([]);
       expect(aboutAge(timers, [latest(49)])).toHaveLength(1);
     }
@@ -167,6 +179,7 @@ describe('a host', () => {
     const never = (hours: number) => ({ ...unsaved, timerSince: latest(hours) });
     expect(aboutAge([never(49)])).toEqual(['warning no snapshot of dc1 has been saved']);
     expect(aboutAge([never(47)])).toEqual([]);
+    expect(aboutAge([never(169)])).toEqual([stopped]);
     expect(aboutAge([{ ...never(49), snapshot: { at: latest(1), failed: true } }])).toEqual([
       'warning host-node1 could not save its last daily snapshot',
     ]);

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { resolverFile } from '../../../src/shared/capabilities/dns/desired/index.js';
-import { withTokenOf } from '../../../src/shared/capabilities/scheduled-snapshots/desired/timer.js';
+import { withTokenOf } from '../../../src/shared/capabilities/scheduled-snapshots/desired/script.js';
 import { snapshotPaths } from '../../../src/shared/desired/index.js';
 import { acceptedText, releasedText } from '../../../src/shared/desired/released-text.js';
 import { sha256Hex } from '../../../src/shared/digest.js';

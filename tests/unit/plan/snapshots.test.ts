@@ -1,17 +1,6 @@
-/** Daily snapshots: which hosts get a timer, what becomes of it, and what its script keeps. */
+/** Daily snapshots: which hosts get a timer, and what becomes of it. */
 
-import { execFileSync } from 'node:child_process';
-import {
-  chmodSync,
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  statSync,
-  utimesSync,
-  writeFileSync,
-} from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { desiredNodes, snapshotPaths } from '../../../src/shared/desired/index.js';
@@ -19,13 +8,11 @@ import { sha256Hex } from '../../../src/shared/digest.js';
 import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, outlineOf, planApply } from '../../../src/shared/plan/index.js';
-import { STEP_KINDS } from '../../../src/shared/plan/step-kinds.js';
+import { changesHost, STEP_KINDS } from '../../../src/shared/plan/step-kinds.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
 import { NOT_SECURED, readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
-import { temporaryFolder } from '../../temporary.js';
-import { REAL } from '../store/real-snapshot.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
 import { KNOWN, stepsOfKind as stepsOf } from './secured.js';
 
@@ -123,38 +110,23 @@ describe('the timer for daily snapshots', () => {
     );
   });
 
-  it('accepts the script that versions without tokens wrote, so that an update plans no change', () => {
-    expect(sha256Hex(Object.values(desiredNodes(daily)[0]?.snapshots?.released ?? {})[0] ?? '')).toBe(
-      '6737974f405c4a18811eea08045639d312d935f26b503e8d6d3deaf55c70106f',
-    );
-  });
-
   const released = JSON.parse(
     readFileSync(join(import.meta.dirname, '../../fixtures/released-snapshot-timers.json'), 'utf8'),
   ) as { form: string; document: string; files: { path: string; content: string }[] }[];
 
-  it.each(released)('accepts the files of the last release: $form', ({ document, files }) => {
-    const { snapshots } = desiredNodes(readTopology(document).topology as Topology)[0] ?? {};
-    expect(snapshots?.files.map(({ path, content }) => snapshots.released[path] ?? content)).toEqual(
-      files.map(({ content }) => content),
-    );
-  });
-
-  it('replaces those files only with another change on their host', () => {
+  it('replaces the files of an earlier release, whose script would prune the last copy, and nothing else', () => {
     const facts = deployed(daily);
-    const { workdir, containers } = facts['docker01'] as ReachableFacts;
-    const files = workdir.files.map((file) => {
+    const host = facts['docker01'] as ReachableFacts;
+    const files = host.workdir.files.map((file) => {
       const content = released[0]?.files.find(({ path }) => path === file.path)?.content;
       return content === undefined ? file : { ...file, sha256: sha256Hex(content) };
     });
-    const old = { ...(facts['docker01'] as ReachableFacts), workdir: { ...workdir, files } };
-    expect(changeCount(planApply(daily, { ...facts, docker01: old }))).toBe(0);
-    const stopped = { ...old, containers: containers.map((container) => ({ ...container, running: false })) };
+    const docker01 = { ...host, workdir: { ...host.workdir, files } };
     const { script, service } = snapshotPaths(daily.id, daily.workdir);
-    const { steps } = planApply(daily, { ...facts, docker01: stopped });
-    expect(steps.flatMap(({ action }) => (action.kind === 'file' ? action.path : []))).toEqual([
-      script,
-      service,
+    expect(planApply(daily, { ...facts, docker01 }).steps.filter(changesHost)).toMatchObject([
+      { host: 'docker01', action: { kind: 'file', path: script } },
+      { host: 'docker01', action: { kind: 'file', path: service } },
+      { host: 'docker01', action: { kind: 'snapshot-timer', on: true } },
     ]);
   });
 
@@ -218,77 +190,5 @@ describe('the timer for daily snapshots', () => {
     expect(plan.steps.filter(({ action }) => action.kind === 'file' && action.path === script)).toHaveLength(
       2,
     );
-  });
-});
-
-describe('its script', () => {
-  const workdir = temporaryFolder('raftyard timer $HOME-');
-  const tools = join(workdir, 'bin');
-  const folder = join(workdir, 'snapshots');
-  const [node] = desiredNodes({ ...daily, workdir, dailySnapshots: 3, snapshotDays: 10 });
-  const script = node?.snapshots?.files[0];
-  mkdirSync(tools);
-  mkdirSync(folder);
-  copyFileSync(REAL, join(workdir, 'real'));
-  writeFileSync(join(workdir, 'run.sh'), script?.content ?? '');
-  const run = (docker: string, ...args: string[]): void => {
-    writeFileSync(join(tools, 'docker'), `#!/bin/sh\n${docker}\n`);
-    chmodSync(join(tools, 'docker'), 0o755);
-    const env = {
-      ...process.env,
-      PATH: `${tools}:${process.env['PATH'] ?? ''}`,
-      REAL: join(workdir, 'real'),
-    };
-    execFileSync('sh', [join(workdir, 'run.sh'), ...args], { env, stdio: 'pipe' });
-  };
-  const names = ['2026-01-01T03-00-00Z', '2026-01-02T03-00-00Z', '2026-01-03T03-00-00Z'].map(
-    (name) => `${name}.snap`,
-  );
-
-  it.skipIf(process.platform === 'win32')(
-    'keeps the latest ones, readable for root only, and other files',
-    () => {
-      for (const name of [...names, 'mine.snap']) writeFileSync(join(folder, name), 'old');
-      run('cat "$REAL"');
-      const left = readdirSync(folder).sort();
-      expect(left).toHaveLength(4);
-      expect(left.slice(0, 2)).toEqual(names.slice(1));
-      expect(left[3]).toBe('mine.snap');
-      expect(statSync(join(folder, left[2] ?? '')).mode & 0o777).toBe(0o600);
-    },
-  );
-
-  it.skipIf(process.platform === 'win32')('deletes its own expired snapshots', () => {
-    const then = Date.now() / 1000 - 11 * 86_400;
-    for (const name of readdirSync(folder)) utimesSync(join(folder, name), then, then);
-    run('cat "$REAL"');
-    expect(readdirSync(folder).sort()).toEqual([expect.not.stringMatching(/^2026-01-0/), 'mine.snap']);
-  });
-
-  it.skipIf(process.platform === 'win32')('keeps nothing of a failed or truncated snapshot', () => {
-    const before = readdirSync(folder).sort();
-    expect(() => run('echo no leader >&2; exit 1')).toThrow(/no leader/);
-    expect(() => run('head -c 2000 "$REAL"')).toThrow();
-    expect(readdirSync(folder).sort()).toEqual(before);
-    expect(existsSync(join(folder, '.new'))).toBe(false);
-  });
-
-  it.skipIf(process.platform === 'win32')(
-    'keeps the folder’s timestamp at the last snapshot when it fails',
-    () => {
-      for (const name of readdirSync(folder)) utimesSync(join(folder, name), 1_700_000_000, 1_700_000_000);
-      expect(() => run('exit 1')).toThrow();
-      expect(statSync(folder).mtimeMs).toBe(1_700_000_000_000);
-    },
-  );
-
-  it.skipIf(process.platform === 'win32')('waits for Docker and a leader when systemd runs it', () => {
-    const unit = node?.snapshots?.files[1]?.content ?? '';
-    expect(unit).toContain('After=docker.service');
-    writeFileSync(join(tools, 'sleep'), '#!/bin/sh\n', { mode: 0o755 });
-    const third = 'echo >> "$REAL.tries"; [ "$(wc -l < "$REAL.tries")" -ge 3 ] && cat "$REAL"';
-    run(third, /^ExecStart=.* (\d+)$/m.exec(unit)?.[1] ?? '');
-    expect(statSync(folder).mtimeMs).toBeGreaterThan(Date.now() - 60_000);
-    expect(() => run('exit 1', '3')).toThrow();
   });
 });

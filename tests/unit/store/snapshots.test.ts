@@ -1,4 +1,5 @@
 /** Snapshots: archives of a real Consul are read, and damaged ones are found and not kept. */
+
 import { createWriteStream, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -16,17 +17,18 @@ import {
   keepSnapshot,
   listSnapshots,
   newSnapshotPath,
-  pruneSnapshots,
   readSnapshot,
   readSnapshots,
   recordOf,
 } from '../../../src/main/store/snapshots/index.js';
+import { pruneSnapshots } from '../../../src/main/store/snapshots/prune.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { gapOf } from '../../../src/shared/reading.js';
 import { RecordCounter } from '../../../src/shared/snapshots/state.js';
 import { valueEnd } from '../../../src/shared/snapshots/value-end.js';
 import { english } from '../../../src/shared/text/index.js';
 import { temporaryFolder } from '../../temporary.js';
+import { archiveOf } from './made-archive.js';
 import { REAL } from './real-snapshot.js';
 
 const bytes = readFileSync(REAL);
@@ -137,10 +139,48 @@ describe('the store', () => {
       await keepSnapshot(newSnapshotPath(one), inPieces(bytes), one);
     }
     const [ahead, latest, older] = await listSnapshots(cluster.id);
-    expect(await pruneSnapshots({ ...about(before(0)), cluster, lineage: 'first' }, 1)).toEqual([
-      older?.path,
-    ]);
+    expect(latest && (await pruneSnapshots(latest, 1))).toEqual([older?.path]);
     expect(await listSnapshots(cluster.id)).toEqual([ahead, latest]);
+  });
+
+  describe('after a loss of data', () => {
+    /** Returns a function that saves a snapshot of one server on a day, prunes all but two, and returns the days that remain. */
+    const saving =
+      (id: string) =>
+      async (day: number, server: string, index: number, more = {}) => {
+        const cluster = { id: `${id}-0000-4000-8000-000000000000`, name: 'shop' };
+        const nodes = [{ name: 'node1', id: server, address: '192.0.2.1', server: true }];
+        const record = { ...about(`2020-01-${day}T00:00:00.000Z`), cluster, lineage: 'one', nodes, ...more };
+        const content = Readable.from([await archiveOf(index, [server])]);
+        await pruneSnapshots(await keepSnapshot(newSnapshotPath(record), content, record), 2);
+        return (await listSnapshots(cluster.id))
+          .map(({ takenAt }) => new Date(takenAt).getUTCDate())
+          .reverse();
+      };
+
+    it.each([
+      ['no server remained', '6f6e1b9a', 'b', 600],
+      ['the index went back', '7f6e1b9a', 'a', 400],
+    ])('spares the last earlier snapshot if %s', async (_sign, id, server, index) => {
+      const save = saving(id);
+      await save(10, 'a', 490);
+      await save(11, 'a', 500);
+      for (const day of [12, 13, 14]) await save(day, server, index + (day - 12) * 100);
+      expect(await save(15, server, 2000)).toEqual([11, 14, 15]);
+    });
+
+    it('keeps the oldest and the two newest of those, and every last copy from a host', async () => {
+      const save = saving('8f6e1b9a');
+      await save(10, 'host', 5, { reason: 'last-copy' });
+      for (const day of [11, 12, 13, 14, 15]) await save(day, `server-${day}`, 50);
+      expect(await save(16, 'last', 50)).toEqual([10, 11, 14, 15, 16]);
+    });
+
+    it('never deletes the new snapshot, even if the clock has gone back', async () => {
+      const save = saving('9f6e1b9a');
+      for (const day of [20, 21]) await save(day, 'a', day);
+      expect(await save(10, 'a', 30)).toEqual([10, 21]);
+    });
   });
 
   it('lists the others beside a damaged record, which pruning neither counts nor deletes', async () => {
@@ -178,8 +218,11 @@ describe('the store', () => {
       saved.push(await keepSnapshot(newSnapshotPath(one), inPieces(bytes), one));
     }
     const [latest, older, , unrecorded] = saved;
-    expect(latest && (await pruneSnapshots(latest, 1))).toEqual([older?.path, unrecorded?.path]);
-    expect(await listSnapshots(cluster.id)).toHaveLength(3);
+    expect(latest && (await pruneSnapshots(latest, 1))).toEqual([unrecorded?.path]);
+    const left = await listSnapshots(cluster.id);
+    expect(left).toHaveLength(4);
+    // Only a snapshot of this deployment can be the last one from before it lost all its servers.
+    expect(left.filter(({ beforeLoss }) => beforeLoss).map(({ path }) => path)).toEqual([older?.path]);
   });
 
   it('keeps nothing of a stream that ends too early, and overwrites no file', async () => {

@@ -1,21 +1,19 @@
-/** Starts or removes a host's snapshot timer. */
+/** The steps on a host's snapshot timer and its archives. */
 
-import { BESIDE_SNAPSHOTS, DAILY_SNAPSHOTS, snapshotPaths } from '../../../shared/desired/snapshot-folder.js';
+import { ARCHIVE_FUNCTIONS } from '../../../shared/desired/archive-functions.js';
+import { BEFORE_LOSS, FOLDER_MARKS, snapshotPaths } from '../../../shared/desired/snapshot-folder.js';
 import type { Step } from '../../../shared/plan/types.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { Action, StepContext } from '../../engine/apply/context.js';
 import type { StepResult } from '../../engine/apply/scheduler.js';
 import { runAsRoot } from '../../engine/apply/steps/files.js';
+import { leaveFolder, spareArchive } from '../../engine/snapshots/host-folder.js';
 import type { ConnectionOf } from '../../host/with-host.js';
-
-/** Removes the timer's snapshots and their companion files; the directory stays if it has other files. */
-const REMOVE_ARCHIVES = `cd -- "$1" 2>/dev/null || exit 0
-rm -f -- ${DAILY_SNAPSHOTS} .new .*.new ${Object.values(BESIDE_SNAPSHOTS).join(' ')}
-cd / && rmdir -- "$1" 2>/dev/null || true`;
+import { removeSnapshots } from './removal.js';
 
 /** Starts the daily snapshot timer from its unit file, or stops and disables it. */
 export async function setSnapshotTimer(
-  { unit, on, folder, revoke }: Action<'snapshot-timer'>,
+  { unit, on, folder, download, leaves, revoke }: Action<'snapshot-timer'>,
   context: StepContext,
 ): Promise<StepResult> {
   const { connection } = context;
@@ -30,7 +28,8 @@ export async function setSnapshotTimer(
   // Without its unit file, an interrupted removal has already stopped it.
   const { code } = await connection.exec(['systemctl', 'cat', timer], { root: true });
   if (code === 0) await runAsRoot(connection, ['systemctl', 'disable', '--now', timer]);
-  if (folder !== undefined) await runAsRoot(connection, ['sh', '-c', REMOVE_ARCHIVES, 'sh', folder]);
+  if (folder !== undefined) await removeSnapshots(context, download);
+  if (leaves !== undefined) await leaveFolder(connection, context.topology);
   if (revoke === undefined) return 'done';
   // An already revoked token is rejected, which must not block destroying the cluster.
   const revoked = await connection.exec(['sh', '-c', revoke], { root: true });
@@ -38,11 +37,31 @@ export async function setSnapshotTimer(
   return revoked.code === 0 ? 'done' : 'skipped';
 }
 
-/** After the timeout, the unit keeps trying, and `status` reports it if it fails. */
-const SAVE_FIRST = `for one in "$1"/${DAILY_SNAPSHOTS}; do [ ! -f "$one" ] || exit 0; done
+export async function spareSnapshot(
+  { file }: Action<'snapshot-spare'>,
+  { connection, topology }: StepContext,
+): Promise<StepResult> {
+  await spareArchive(connection, topology, file);
+  return 'done';
+}
+
+/**
+ * Arguments: the folder and the unit. A snapshot of a datacenter that has just started without data would hide the one to restore. After the
+ * timeout, the unit keeps trying, and `status` reports it if it fails.
+ */
+const SAVE_FIRST = `if cd -- "$1" 2>/dev/null; then
+${ARCHIVE_FUNCTIONS}
+  newest=$(past_archives | tail -n 1)
+  if [ -e ${FOLDER_MARKS.left} ]; then rm -f ${FOLDER_MARKS.left}; keep_time; fi
+  [ ! -e "$newest${BEFORE_LOSS}" ] || exit 0
+  [ -z "$newest" ] || [ -z "$(find "$newest" -mmin -1440)" ] || exit 0
+fi
 timeout 10 systemctl start "$2.service"`;
 
-/** Runs the timers that an apply has started, on hosts that have no snapshot yet. Only at its end does Consul have all tokens and services. */
+/**
+ * Runs the timers that an apply has started, on hosts without a snapshot of the last day. Only at its end does Consul have all tokens and
+ * services.
+ */
 export async function saveFirstSnapshots(
   { id, workdir }: Topology,
   done: readonly Step[],

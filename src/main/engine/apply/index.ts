@@ -234,7 +234,9 @@ export async function applyPlan(
           : [],
       ),
       ...plan.issues.flatMap(({ code, message, hint = '' }) =>
-        code === 'dns-opt-in' && ended.result === 'done' ? [msg`${message}. ${hint}`] : [],
+        (code === 'dns-opt-in' || code === 'data-lost') && ended.result === 'done'
+          ? [msg`${message}. ${hint}`]
+          : [],
       ),
     ];
     const notes = more.length === 0 ? {} : { notes: [...(ended.notes ?? []), ...more] };

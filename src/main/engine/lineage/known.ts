@@ -1,10 +1,12 @@
 /** Collects what this computer knows about a document's cluster: from its own records, the secrets, the journal and the snapshots. */
+
 import { groupBy } from '../../../shared/group-by.js';
 import { latest } from '../../../shared/plan/lineage/find.js';
 import type { KnownClusters } from '../../../shared/plan/lineage/types.js';
 import { complete, gapOf, visibleIn } from '../../../shared/reading.js';
-import { isDeployed, type RecordedRun } from '../../../shared/run/history.js';
+import { isDeployed, isDestroyed, type RecordedRun } from '../../../shared/run/history.js';
 import type { StoredSnapshot } from '../../../shared/snapshots/index.js';
+import { snapshotsToRestore } from '../../../shared/snapshots/label.js';
 import { msg } from '../../../shared/text/index.js';
 import { jsonAs } from '../../lib/json.js';
 import { readSnapshots } from '../../store/snapshots/index.js';
@@ -36,13 +38,16 @@ export async function knownClusters(
   const lineages = [...groupBy(all, ({ id }) => id).values()].flatMap((copies) => latest(copies) ?? []);
   const last = latest(lineages);
   const deployed = lineages.length === 0 && isDeployed(runs);
-  const snapshots = deployed ? await readSnapshots(clusterId) : complete([]);
+  const stored = await readSnapshots(clusterId);
+  const snapshots = deployed ? stored : complete([]);
   const unreadable = lineages.length === 0 ? records.unreadable() : undefined;
   return {
     lineages,
     ofSecrets: ofSecrets?.id,
     unfinished: local.find(({ lineage, unfinished }) => unfinished && lineage === last)?.lineage.id,
     deployed,
+    destroyed: isDestroyed(runs),
+    toRestore: snapshotsToRestore(visibleIn(stored) ?? [], Date.now()),
     unrecorded: serversInSnapshots(visibleIn(snapshots)),
     unread: unreadable === undefined ? gapOf(snapshots)?.reason : msg`cannot read ${unreadable}`,
   };

@@ -50,13 +50,16 @@ export function containerOf(
   );
 }
 
-/** Returns whether no volume of a host can have the data of a deleted container. */
-async function lacksVolume(docker: Docker, { id, data }: Pick<Topology, 'id' | 'data'>): Promise<boolean> {
+/** Returns the names of the volumes that can have the data of a deleted container. */
+export async function dataVolumes(
+  docker: Docker,
+  { id, data }: Pick<Topology, 'id' | 'data'>,
+): Promise<string[]> {
   const anonymous = data === 'anonymous';
   // Not by the node's name, which may have changed since the volume was created. An anonymous volume has no labels, so any unused one may be it.
   const filters = anonymous ? { dangling: ['true'] } : { label: [`${CLUSTER_LABEL}=${id}`, NODE_LABEL] };
   const { Volumes } = await docker.listVolumes({ filters, abortSignal: AbortSignal.timeout(TIMEOUT_MS) });
-  return !(Volumes ?? []).some(({ Name }) => !anonymous || /^[\da-f]{64}$/.test(Name));
+  return (Volumes ?? []).map(({ Name }) => Name).filter((name) => !anonymous || /^[\da-f]{64}$/.test(name));
 }
 
 /** Returns a reader for the container of a node. It reads the log once after each exit. */
@@ -74,7 +77,7 @@ export function containerReader(
     if (found === undefined)
       return {
         state: 'missing',
-        noVolume: node.role === 'server' && (await lacksVolume(docker, { id, data })),
+        noVolume: node.role === 'server' && (await dataVolumes(docker, { id, data })).length === 0,
       };
     const [state, key] = [containerState(found.State), `${found.Id} ${found.State}`];
     if (explained?.key !== key) {

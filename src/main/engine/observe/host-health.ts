@@ -5,19 +5,23 @@ import { snapshotPaths } from '../../../shared/desired/index.js';
 import { statePath } from '../../../shared/desired/paths.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { type HostHealth, workSummary } from '../../../shared/live/survey.js';
-import type { ListenerFacts } from '../../../shared/plan/facts.js';
+import type { HostState, ListenerFacts } from '../../../shared/plan/facts.js';
+import { hasMovedServers, recordedDatacenter } from '../../../shared/plan/lost-data/record.js';
 import type { WorkSummary } from '../../../shared/plan/open-work/rules.js';
+import { type FolderFacts, isFolderOf, timeOfArchive } from '../../../shared/probes/snapshot-folder.js';
 import { complete, type Reading, visibleIn } from '../../../shared/reading.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { msg } from '../../../shared/text/index.js';
 import { portOf } from '../../../shared/topology/listen.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import { defined } from '../../../shared/values/defined.js';
 import { addressOf, isLoopback, isUnspecified, sameAddress } from '../../../shared/values/index.js';
-import { LINES_FUNCTION, sections } from '../../host/script-sections.js';
+import { LINES_FUNCTION, type Sections, sections } from '../../host/script-sections.js';
 import type { HostConnection } from '../../host/types.js';
 import { CLOCK_SCRIPT, clockOffset } from '../../probes/clock.js';
 import { DISKS_SCRIPT, disksOf, dockerDiskScript, dockerFreeBytes } from '../../probes/disks.js';
 import { LISTENERS_SCRIPT, parseListeners } from '../../probes/network.js';
+import { newestArchive, parseSnapshotFolder, snapshotFolderScript } from '../../probes/snapshot-folder.js';
 import { directoryOf } from '../state/adoption-record.js';
 import { type Identity, PRINT_STATE, parseStateFile } from '../state/state-file.js';
 import { parseWork, printWork, readWork } from '../state/work-files.js';
@@ -33,16 +37,10 @@ ${LINES_FUNCTION}state=$1
 [ ! -r "$state" ] || ${PRINT_STATE}
 ${dockerDiskScript()}
 result=$(systemctl show -p Result "$2.service" 2>/dev/null | sed -n 's/^Result=//p')
-[ -z "$result" ] || echo "snapshot=$result"
-if [ "\${result:-success}" != success ]; then stat -c 'snapshots=%Z' -- "$3" 2>/dev/null
-elif [ -r "$3" ]; then
-  # systemd forgets a failure at a reboot, so the newest archive decides. Its name is its time.
-  newest=$(ls -1 -- "$3" | sed -n 's/^\\(20..-..-..\\)T\\(..\\)-\\(..\\)-\\(..\\)Z[.]snap$/\\1 \\2:\\3:\\4/p' | sort | tail -n 1)
-  [ -z "$newest" ] || date -u -d "$newest" +snapshots=%s 2>/dev/null
+[ "\${result:-success}" = success ] || stat -c 'snapshot-failed=%Z' -- "$3" 2>/dev/null
 # Only root can read the folder; the timer's script gives it the time of the newest archive.
-else stat -c 'snapshots=%Y' -- "$3" 2>/dev/null
-fi
-(${LISTENERS_SCRIPT})
+[ -r "$3" ] || stat -c 'snapshot-folder=%Y' -- "$3" 2>/dev/null
+${snapshotFolderScript('"$3"')}(${LISTENERS_SCRIPT})
 shift 3
 ${DISKS_SCRIPT}[ ! -d "$4" ] || echo adopted=yes
 `;
@@ -75,6 +73,32 @@ export async function readWorkAlone(
   signal: AbortSignal,
 ): Promise<WorkSummary[]> {
   return (await readWork(connection, id, { timeoutMs: TIMEOUT_MS, signal })).map(summaryOf);
+}
+
+/** Returns the times of the last daily snapshot, and of a failure. systemd forgets a failure at a reboot. @param now by the host's clock */
+function lastRuns(all: Sections, now: number): Pick<HostHealth, 'snapshot' | 'lastSaved'> {
+  const timeIn = (section: string, latest: number): string | undefined => {
+    const at = Number(all.get(section)?.[0]) * 1000;
+    return at > 0 && at <= latest ? new Date(at).toISOString() : undefined;
+  };
+  const newest = newestArchive(all);
+  const saved = newest === undefined ? timeIn('snapshot-folder', now + TIMEOUT_MS) : timeOfArchive(newest);
+  const failed = all.has('snapshot-failed')
+    ? (timeIn('snapshot-failed', now) ?? new Date().toISOString())
+    : undefined;
+  if (failed !== undefined)
+    return { snapshot: { at: failed, failed: true }, ...defined({ lastSaved: saved }) };
+  return saved === undefined ? {} : { snapshot: { at: saved, failed: false } };
+}
+
+/** Returns the folder of daily snapshots, unless it is another cluster's. */
+function ownFolderIn(
+  all: Sections,
+  clusterId: string,
+  state: HostState | undefined,
+): FolderFacts | undefined {
+  const found = parseSnapshotFolder(all);
+  return found && isFolderOf(found, clusterId, state) ? found : undefined;
 }
 
 /** @throws RaftyardError command-failed, and errors of the connection */
@@ -111,9 +135,8 @@ export async function readHostHealth(
   const received = Date.now();
   const all = sections(stdout);
   const offset = clockOffset(all.get('clock')?.[0] ?? '', sent, received);
-  const { state, identity } = parseStateFile(all.get('state')?.[0]);
+  const { state, runs, identity } = parseStateFile(all.get('state')?.[0]);
   if (state?.clusterId === id) onIdentity?.(identity);
-  const saved = Number(all.get('snapshots')?.[0]);
   if (offset === null || !all.has('df'))
     throw new RaftyardError('command-failed', msg`the host’s response cannot be read`);
   const isListed = [...(own.listen?.http ?? []), ...(own.listen?.https ?? [])].some(
@@ -133,6 +156,7 @@ export async function readHostHealth(
   const open = [...(hidden ? [API_PORT] : []), DOCKER_PORT].filter((wanted) =>
     outward.some(({ port }) => port === wanted),
   );
+  const record = { state, runs, lineage: identity.lineage };
   return {
     open,
     ...(all.has('adopted') && { adopted: true }),
@@ -144,13 +168,13 @@ export async function readHostHealth(
     ...(saves &&
       state?.clusterId === id &&
       (state.snapshots === true ? { timerSince: state.updated } : { lacksTimer: true })),
-    ...(!saves || !(saved > 0)
-      ? {}
-      : {
-          snapshot: {
-            at: new Date(saved * 1000).toISOString(),
-            failed: (all.get('snapshot') ?? ['success'])[0] !== 'success',
-          },
-        }),
+    ...(saves && lastRuns(all, received + offset)),
+    ...defined({
+      folder: ownFolderIn(all, id, state),
+      datacenter: recordedDatacenter(topology, own, record),
+      restoredAt: runs.findLast(({ operation, end }) => operation === 'restore' && end?.result === 'done')
+        ?.end?.at,
+      serversMoved: hasMovedServers(topology, identity.lineage) || undefined,
+    }),
   };
 }

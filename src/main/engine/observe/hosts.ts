@@ -48,6 +48,7 @@ import { readIgnoredChanges } from './old-files.js';
 import { readBlockedServices } from './own-host.js';
 import { recordRevision } from './revision.js';
 import { aliveIn, type Round } from './round.js';
+import { readServerData } from './server-data.js';
 import { readServerSets } from './server-sets.js';
 import { readRejectedTokens, readRevivedTokens, TOKENS_AT_ONCE } from './tokens.js';
 
@@ -254,10 +255,12 @@ async function surveyHost(
           if (topology.secure.tls) prepareTokenChecks(connection, topology, await secrets(), TOKENS_AT_ONCE);
         }),
     ]);
+  const data = visit && (await readServerData(round, visit, visibleIn(health)));
   return {
     host: host.name,
     savesDaily,
     health,
+    ...(data && { data }),
     ...(visit?.node.role === 'server' &&
       gapOf(health)?.cause === 'failed' && {
         work: await observer.on(host.name, signal, (connection, own) =>

@@ -2,8 +2,8 @@
 import PQueue from 'p-queue';
 import { type Evidence, failureOf } from '../../../shared/live/evidence.js';
 import type { Survey } from '../../../shared/live/survey.js';
-import { complete, mapReading } from '../../../shared/reading.js';
-import { ownSnapshots } from '../../../shared/snapshots/label.js';
+import { complete, mapReading, visibleIn } from '../../../shared/reading.js';
+import { isInFuture, ownSnapshots, snapshotsToRestore } from '../../../shared/snapshots/label.js';
 import { readSnapshots } from '../../store/snapshots/index.js';
 import { savedElsewhere } from '../../store/snapshots/saved-elsewhere.js';
 import type { ClusterAccess } from '../access/index.js';
@@ -46,18 +46,22 @@ export async function readSurvey(round: Round): Promise<Survey> {
     readSnapshots(access.topology.id),
     ...evidence.datacenters.flatMap(({ name, forwarded }) => (forwarded ? [] : readNodeIds(round, name))),
   ]);
+  const now = Date.now();
   return {
     ...onHosts,
     agents,
     nodeIds,
-    snapshots: mapReading(snapshots, (all) => [
-      ...ownSnapshots(all).map(({ datacenter, takenAt, reason }) => ({
-        datacenter,
-        takenAt,
-        backup: !reason?.startsWith('before-'),
-      })),
-      ...savedElsewhere(access.topology.id).map((one) => ({ ...one, backup: true })),
-    ]),
+    snapshots: mapReading(snapshots, (all) =>
+      [
+        ...ownSnapshots(all).map(({ datacenter, takenAt, reason }) => ({
+          datacenter,
+          takenAt,
+          backup: !reason?.startsWith('before-'),
+        })),
+        ...savedElsewhere(access.topology.id).map((one) => ({ ...one, backup: true })),
+      ].filter((one) => !isInFuture(one, now)),
+    ),
+    toRestore: snapshotsToRestore(visibleIn(snapshots) ?? [], now),
   };
 }
 

@@ -134,7 +134,7 @@ export async function agentFacts(
     leader,
     peers,
     ...(self.tags['id'] === undefined ? {} : { nodeId: self.tags['id'] }),
-    ...defined({ raft, services }),
+    ...defined({ lastIndex: self.raft?.lastIndex, raft, services }),
     ...members,
     ...defined({ autopilot }),
     ...(self.gossip === null ? {} : { gossip: self.gossip }),

@@ -1,6 +1,14 @@
 /** The root-only directory of daily snapshots on a host: archives, and the metadata needed to restore them elsewhere. */
-import { BESIDE_SNAPSHOTS, DAILY_SNAPSHOTS, snapshotPaths } from '../../../shared/desired/index.js';
+import { ARCHIVE_FUNCTIONS } from '../../../shared/desired/archive-functions.js';
+import {
+  BEFORE_LOSS,
+  BESIDE_SNAPSHOTS,
+  FOLDER_CONTENT,
+  FOLDER_MARKS,
+  snapshotPaths,
+} from '../../../shared/desired/snapshot-folder.js';
 import { RaftyardError } from '../../../shared/errors.js';
+import { isArchiveName, timeOfArchive } from '../../../shared/probes/snapshot-folder.js';
 import { quote } from '../../../shared/shell/quote.js';
 import type { StoredSnapshot } from '../../../shared/snapshots/index.js';
 import { msg } from '../../../shared/text/index.js';
@@ -13,13 +21,17 @@ import { type ClusterRecord, parseClusterRecord } from '../../store/snapshots/in
 
 const { record: RECORD, kit: KIT, versions: VERSIONS } = BESIDE_SNAPSHOTS;
 
-/** Prints name, size and Raft index of each archive, whose beginning has the index, and the files beside them. */
+/** Prints the folder's owner, each archive with its size and Raft index, and the files beside them. */
 const LIST = `[ -e "$1" ] || exit 0
 cd -- "$1" || exit 1
-for one in ${DAILY_SNAPSHOTS}; do
-  [ -f "$one" ] && [ ! -L "$one" ] || continue
-  index=$(gzip -dc < "$one" 2>/dev/null | head -c 4096 | tr -cd '[:print:]' | sed -n 's/.*"Index":\\([0-9]*\\).*/\\1/p')
-  echo "archive=$one $(wc -c < "$one") \${index:-0}"
+${ARCHIVE_FUNCTIONS}
+echo "owner=$(folder_owner)"
+past_archives | tail -n 1 | sed 's/^/newest=/'
+for one in $(all_archives); do
+  state=$(raft_state "$one")
+  index=\${state%% *}
+  echo "archive=$one $(($(wc -c < "$one"))) \${index:-0}"
+  [ ! -e "$one${BEFORE_LOSS}" ] || echo "before-loss=$one"
 done
 [ ! -f ${VERSIONS} ] || tail -n 100 ${VERSIONS} | sed 's/^/version=/'
 for one in ${RECORD} ${KIT}; do
@@ -28,46 +40,74 @@ done
 exit 0
 `;
 
-/** Sets the directory's modification time to that of its latest archive. Non-root users read the time of the last snapshot from it. */
-const KEEP_TIME = `latest=$(ls -1 | grep '^20.*\\.snap$' | tail -n 1)
-if [ -n "$latest" ]; then touch -r "$latest" .; else TZ=UTC0 touch -t 197001010000 .; fi
+/** Begins a script that changes a folder. Arguments: the folder, and the ID of the cluster that must own it. */
+const IN_OWN_FOLDER = `set -eu
+umask 077
+[ -e "$1" ] || exit 0
+cd -- "$1"
+${ARCHIVE_FUNCTIONS}
+owner=$(folder_owner)
+[ "\${owner:-$2}" = "$2" ] || { echo "it has the snapshots of another cluster" >&2; exit 1; }
 `;
 
-const DELETE = `set -e
-cd -- "$1"
-rm -f -- "$2"
-${KEEP_TIME}`;
+const DELETE = `${IN_OWN_FOLDER}rm -f -- "$3" "$3${BEFORE_LOSS}"
+keep_time
+`;
+
+const SPARE = `${IN_OWN_FOLDER}[ -f "$3" ] || { echo "$3 no longer exists" >&2; exit 1; }
+: >> "$3${BEFORE_LOSS}"
+keep_time
+sync -f . 2>/dev/null || sync
+`;
+
+const LEAVE = `${IN_OWN_FOLDER}[ -n "$(all_archives)" ] || exit 0
+grep -qsxF "$2" ${FOLDER_MARKS.owner} || echo "$2" > ${FOLDER_MARKS.owner}
+: >> ${FOLDER_MARKS.left}
+keep_time
+`;
+
+/** The folder itself stays if it has other files. */
+const REMOVE = `${IN_OWN_FOLDER}rm -f -- .new .*.new ${FOLDER_CONTENT.join(' ')}
+cd /
+rmdir -- "$1" 2>/dev/null || true
+`;
 
 /**
- * Writes files to the timer's snapshot directory, unless another user could redirect root's writes. Arguments: the directory, the Consul
- * version, and the timer's script.
+ * Writes files to the timer's snapshot directory, unless another user could redirect root's writes. Arguments: the directory, the
+ * cluster's ID, the Consul version, and the timer's script.
  */
 const put = (files: Readonly<Record<string, string>>): string => `set -eu
-[ -f "$3" ] || exit 0
+[ -f "$4" ] || exit 0
 ${CHANGEABLE}open=$(changeable "$1")
 [ -z "$open" ] || { echo "other users can change $open" >&2; exit 1; }
 umask 077
 mkdir -p -- "$1"
-cd -- "$1"
-put() { printf %s "$2" > ".$1.new"; mv -f -- ".$1.new" "$1"; }
+${IN_OWN_FOLDER}put() { printf %s "$2" > ".$1.new"; mv -f -- ".$1.new" "$1"; }
 ${Object.entries(files)
   .map(([name, content]) => `put ${name} ${quote(content)}`)
   .join('\n')}
 last=$(tail -n 1 ${VERSIONS} 2>/dev/null || true)
-[ "\${last#* }" = "$2" ] || echo "$(date -u +%Y-%m-%dT%H:%M:%S.000Z) $2" >> ${VERSIONS}
-${KEEP_TIME}`;
+[ "\${last#* }" = "$3" ] || echo "$(date -u +%Y-%m-%dT%H:%M:%S.000Z) $3" >> ${VERSIONS}
+keep_time
+`;
 
 /** A block is sent as base64, and must arrive within one command's timeout even on a slow connection. */
 const BLOCK_BYTES = 4 * 1024 * 1024;
 const BLOCK_MS = 10 * 60_000;
 
 /** An archive in the folder of a host. */
-export type HostArchive = Pick<StoredSnapshot, 'takenAt' | 'consul' | 'index' | 'size' | 'path'> & {
+export type HostArchive = Pick<
+  StoredSnapshot,
+  'takenAt' | 'consul' | 'index' | 'size' | 'path' | 'beforeLoss'
+> & {
   readonly file: string;
 };
 
 export interface SnapshotFolder {
+  /** Oldest first. None if the folder is another cluster's. */
   readonly archives: readonly HostArchive[];
+  /** Name of the newest archive that is not dated in the future, by the host's clock. */
+  readonly newest: string | undefined;
   /** null if no apply has put it there. */
   readonly record: ClusterRecord | null;
   /** The encrypted recovery kit; null if there is none. */
@@ -75,10 +115,6 @@ export interface SnapshotFolder {
 }
 
 const folderOf = ({ id, workdir }: Topology): string => snapshotPaths(id, workdir).folder;
-
-/** Returns the time of an archive, parsed from its name. */
-const timeOf = (file: string): string =>
-  file.replace(/^(\d{4}-\d\d-\d\dT\d\d)-(\d\d)-(\d\d)Z\.snap$/, '$1:$2:$3.000Z');
 
 /** Runs a script in the folder. @throws RaftyardError io, and connection errors */
 async function run(
@@ -103,6 +139,9 @@ export async function readFolder(
   const folder = folderOf(topology);
   const options = { root: 'if-possible', signal } as const;
   const found = sections(await run(connection, LIST, [folder], options));
+  const [owner = ''] = found.get('owner') ?? [];
+  if (owner !== '' && owner !== topology.id)
+    return { archives: [], newest: undefined, record: null, kit: null };
   const text = (name: string): string | null => {
     const [base64] = found.get(name) ?? [];
     return base64 === undefined ? null : Buffer.from(base64, 'base64').toString('utf8');
@@ -112,12 +151,25 @@ export async function readFolder(
     // Reject implausibly long numbers.
     const [, file = '', size, index] =
       /^(20[\d-]{8}T[\d-]{8}Z\.snap) (\d{1,15}) (\d{1,15})$/.exec(line) ?? [];
-    const takenAt = timeOf(file);
-    if (Number.isNaN(Date.parse(takenAt))) return [];
+    if (!isArchiveName(file)) return [];
+    const takenAt = timeOfArchive(file);
     const consul = versions.findLast(([since = '']) => since <= takenAt)?.[1] ?? '';
-    return [{ file, takenAt, consul, index: Number(index), size: Number(size), path: `${folder}/${file}` }];
+    const archive = {
+      file,
+      takenAt,
+      consul,
+      index: Number(index),
+      size: Number(size),
+      path: `${folder}/${file}`,
+    };
+    return [found.get('before-loss')?.includes(file) ? { ...archive, beforeLoss: true } : archive];
   });
-  return { archives, record: parseClusterRecord(text(RECORD)), kit: text(KIT) };
+  return {
+    archives,
+    newest: found.get('newest')?.[0],
+    record: parseClusterRecord(text(RECORD)),
+    kit: text(KIT),
+  };
 }
 
 /**
@@ -144,14 +196,20 @@ export async function* archiveContent(
   }
 }
 
-/** Deletes an archive. @throws RaftyardError io, sudo-denied, and connection errors */
-export async function deleteArchive(
-  connection: HostConnection,
-  topology: Topology,
-  file: string,
-): Promise<void> {
-  await run(connection, DELETE, [folderOf(topology), file], { root: true });
-}
+/** Returns a function that runs a script in a cluster's own folder. It throws RaftyardError io, sudo-denied, and connection errors. */
+const changing =
+  <Names extends readonly string[]>(script: string) =>
+  async (connection: HostConnection, topology: Topology, ...names: Names): Promise<void> => {
+    await run(connection, script, [folderOf(topology), topology.id, ...names], { root: true });
+  };
+
+export const deleteArchive = changing<[file: string]>(DELETE);
+/** Marks an archive as the last one from before a loss of data. */
+export const spareArchive = changing<[file: string]>(SPARE);
+/** Records that the archives stay, although the cluster is removed from the host. */
+export const leaveFolder = changing<[]>(LEAVE);
+/** Deletes all archives, and the files beside them. */
+export const removeFolder = changing<[]>(REMOVE);
 
 /**
  * Writes the restore metadata next to the archives, if the host has a timer. An earlier recovery kit stays if there is no new one.
@@ -170,5 +228,5 @@ export async function putBeside(
     ...(kit === undefined ? {} : { [KIT]: kit }),
   };
   const { folder, script } = snapshotPaths(topology.id, topology.workdir);
-  await run(connection, put(files), [folder, consul, script], { root: true });
+  await run(connection, put(files), [folder, topology.id, consul, script], { root: true });
 }

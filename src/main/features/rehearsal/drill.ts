@@ -15,7 +15,7 @@ import type { Topology } from '../../../shared/topology/types.js';
 import { upgradeProblem } from '../../../shared/versions/index.js';
 import { datacenterOf } from '../../engine/index.js';
 import * as snapshots from '../../operations/snapshot/operations.js';
-import { readSnapshot, recordDrill, recordOf } from '../../store/snapshots/index.js';
+import { amendRecord, readSnapshot, recordOf } from '../../store/snapshots/index.js';
 import { TWINS } from '../../twin/leftovers.js';
 import { type Twin, type TwinRequest, type TwinServices, withTwin } from '../../twin/twin.js';
 
@@ -165,6 +165,8 @@ export async function drill(request: DrillRequest, services: TwinServices): Prom
       };
     },
   );
-  await recordDrill(original, { at: new Date().toISOString(), consul: report.consul, good: report.good });
+  await amendRecord(original, {
+    drill: { at: new Date().toISOString(), consul: report.consul, good: report.good },
+  });
   return report;
 }

@@ -1,6 +1,8 @@
 /** The daily snapshots on the servers' hosts: found, downloaded and deleted. */
+
 import { RaftyardError } from '../../../shared/errors.js';
 import type { FoundSnapshots, SavedSnapshot, StoredSnapshot } from '../../../shared/snapshots/index.js';
+import { newestFirst } from '../../../shared/snapshots/label.js';
 import { msg, suggest } from '../../../shared/text/index.js';
 import { allNodes, serialiseTopology } from '../../../shared/topology/index.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
@@ -71,7 +73,7 @@ export async function findSnapshots(topology: Topology, context: HostContext): P
   signal?.throwIfAborted();
   const { snapshots, gap } = await listCountedSnapshots(topology.id);
   const all = [...snapshots, ...onHosts.flat()];
-  return { snapshots: all.sort((a, b) => b.takenAt.localeCompare(a.takenAt)), unread, gap };
+  return { snapshots: newestFirst(all, Date.now()), unread, gap };
 }
 
 interface Found extends SnapshotFolder {
@@ -138,7 +140,16 @@ export async function downloadSnapshot(
       return await keepSnapshot(
         path,
         archiveContent(connection, archive, signal),
-        { ...known, cluster, datacenter, takenAt, consul, stale: false, reason: 'scheduled' },
+        {
+          ...known,
+          cluster,
+          datacenter,
+          takenAt,
+          consul,
+          stale: false,
+          reason: 'scheduled',
+          ...(archive.beforeLoss && { beforeLoss: true }),
+        },
         { kit: keys?.kit ?? kit ?? undefined, seal, signal },
       );
     },

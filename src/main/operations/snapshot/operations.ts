@@ -28,10 +28,10 @@ import {
   kitOf,
   kitPath,
   newSnapshotPath,
-  pruneSnapshots,
   recordOf,
   type SnapshotKeys,
 } from '../../store/snapshots/index.js';
+import { pruneSnapshots } from '../../store/snapshots/prune.js';
 import { inFolder } from '../../store/snapshots/temporary.js';
 import { downloadSnapshot, findSnapshots, isOnHost } from './on-hosts.js';
 

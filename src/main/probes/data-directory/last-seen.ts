@@ -14,6 +14,7 @@ import { orNull } from '../../host/docker/errors.js';
 import type { HostConnection } from '../../host/types.js';
 import { jsonAs } from '../../lib/json.js';
 import { fileIn } from '../container/file-in.js';
+import { isVolumeEmpty } from './volume.js';
 
 /** Size limit in bytes; the file contains one number. */
 const LIMIT = 16 * 1024;
@@ -63,19 +64,20 @@ async function leftOn(
   connection: Pick<HostConnection, 'exec'>,
   docker: Docker,
   volume: string,
-): Promise<{ readonly seen?: number | undefined; readonly wal: boolean }> {
+): Promise<{ readonly seen?: number | undefined; readonly wal: boolean; readonly isEmpty?: boolean }> {
   try {
     const { Mountpoint } = await docker.getVolume(volume).inspect();
     const ask = async (...argv: readonly string[]): Promise<string> => {
       const { code, stdout } = await connection.exec(argv, { root: 'if-possible', timeoutMs: TIMEOUT_MS });
       return code === 0 ? stdout : '';
     };
-    const [metadataText, names] = await Promise.all([
+    const [metadataText, names, isEmpty] = await Promise.all([
       ask('head', '-c', String(LIMIT), posix.join(Mountpoint, SERVER_METADATA)),
       ask('ls', '-A', posix.join(Mountpoint, 'raft')),
+      isVolumeEmpty((script, args) => ask('sh', '-c', script, 'sh', ...args), docker, volume),
     ]);
     const logs = names.split('\n');
-    return { seen: lastSeen(metadataText), wal: logs.includes(WAL) && !logs.includes(BOLT) };
+    return { seen: lastSeen(metadataText), wal: logs.includes(WAL) && !logs.includes(BOLT), isEmpty };
   } catch {
     return { wal: false };
   }
@@ -114,6 +116,13 @@ export async function withLastSeen(
     containers: seen,
     ...(volume === undefined
       ? {}
-      : { volume: { ...volume, ...offFor(left?.seen), ...log(left?.wal === true) } }),
+      : {
+          volume: {
+            ...volume,
+            ...offFor(left?.seen),
+            ...log(left?.wal === true),
+            ...(left?.isEmpty && { hasRaftData: false as const }),
+          },
+        }),
   };
 }

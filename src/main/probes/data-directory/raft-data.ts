@@ -85,7 +85,10 @@ async function entryVerdict(entry: ArchiveEntry): Promise<Verdict> {
   return Object.values<string>(LOG_FILES).includes(name) ? await boltVerdict(entry) : 'unknown';
 }
 
-async function directoryVerdict(docker: Docker, { id, image }: ContainerFacts): Promise<Verdict> {
+async function directoryVerdict(
+  docker: Docker,
+  { id, image }: Pick<ContainerFacts, 'id' | 'image'>,
+): Promise<Verdict> {
   const { dataDir } = imageFamily(image);
   const read = (path: string) => entriesIn(docker, { id, path: `${dataDir}/${path}`, timeoutMs: TIMEOUT_MS });
   const verdicts: Verdict[] = [];
@@ -111,7 +114,10 @@ async function directoryVerdict(docker: Docker, { id, image }: ContainerFacts): 
 }
 
 /** Returns whether a container's server has Raft data; undefined if its files prove neither answer, or cannot be read. */
-async function raftDataIn(docker: Docker, container: ContainerFacts): Promise<boolean | undefined> {
+export async function raftDataIn(
+  docker: Docker,
+  container: Pick<ContainerFacts, 'id' | 'image' | 'labels'>,
+): Promise<boolean | undefined> {
   const verdict = await pollUntil(
     TRY_AGAIN,
     () => directoryVerdict(docker, container).catch(() => undefined),

@@ -11,7 +11,7 @@ import type {
   SnapshotRecord,
   StoredSnapshot,
 } from '../../../shared/snapshots/index.js';
-import { keyCountOf, ownSnapshots } from '../../../shared/snapshots/label.js';
+import { keyCountOf } from '../../../shared/snapshots/label.js';
 import { msg, suggest } from '../../../shared/text/index.js';
 import { jsonAs } from '../../lib/json.js';
 import { writeFileAtomic, writeStreamAtomic } from '../atomic.js';
@@ -20,7 +20,7 @@ import { fileError } from '../file-error.js';
 import { readPersistentFile } from '../json-file.js';
 import { raftyardHome } from '../paths.js';
 import { decrypted, encrypted } from './encrypted.js';
-import { haveSameOrigin, isOfOtherCluster, type Origin } from './origin.js';
+import { isOfOtherCluster } from './origin.js';
 
 export { encryptionOf } from './encrypted.js';
 
@@ -53,6 +53,7 @@ const recordSchema: z.ZodType<SnapshotRecord> = clusterSchema.extend({
   consul: z.string(),
   stale: z.boolean(),
   reason: z.string().exactOptional(),
+  beforeLoss: z.literal(true).exactOptional(),
   keyCount: z.number().exactOptional(),
   index: z.number(),
   serverIds: z.array(z.string()).exactOptional(),
@@ -230,22 +231,6 @@ export async function listCountedSnapshots(cluster: string): Promise<FoundSnapsh
   return { snapshots: all, unread: [], gap: gapOf(reading) };
 }
 
-/**
- * Deletes all but the latest snapshots of a datacenter from the store; those of other deployments with the same ID stay. Future-dated ones, from a host with a wrong clock, are neither
- * counted nor deleted: they would displace every new one. Nor are those with a damaged record, whose origin is unknown.
- * @param saved a snapshot of the running datacenter
- * @returns the paths of the deleted ones
- */
-export async function pruneSnapshots(saved: Origin, keep: number): Promise<readonly string[]> {
-  const now = Date.now();
-  const known = acceptedCluster(saved.cluster.id);
-  const old = ownSnapshots(await listSnapshots(saved.cluster.id))
-    .filter((one) => haveSameOrigin(one, saved, known) && Date.parse(one.takenAt) <= now)
-    .slice(keep);
-  for (const { path } of old) await deleteSnapshot(path);
-  return old.map(({ path }) => path);
-}
-
 /** Returns the files that a name can mean: one in the working directory or the cluster's folder, or else those of other clusters. */
 async function filesNamed(name: string, cluster: string | undefined, ownOnly: boolean): Promise<string[]> {
   const pathIn = (id: string): string => join(snapshotFolder(id), name);
@@ -277,11 +262,18 @@ export async function findSnapshot(
   });
 }
 
-/** Records a drill beside an archive; does nothing for one that Raftyard did not save. @throws RaftyardError io */
-export async function recordDrill(archive: string, drill: SnapshotRecord['drill']): Promise<void> {
+/** Changes the record of an archive; does nothing for one that Raftyard did not save. @throws RaftyardError io */
+export async function amendRecord(
+  archive: string,
+  fields: Pick<SnapshotRecord, 'drill' | 'beforeLoss'>,
+): Promise<void> {
   const record = recordOf(archive);
   if (record === null) return;
-  await writeFileAtomic(recordPath(archive), `${JSON.stringify({ ...record, drill }, null, 2)}\n`, PRIVATE);
+  await writeFileAtomic(
+    recordPath(archive),
+    `${JSON.stringify({ ...record, ...fields }, null, 2)}\n`,
+    PRIVATE,
+  );
 }
 
 /** Deletes an archive that Raftyard saved, and its record. @throws RaftyardError usage for any other file, io */

@@ -84,7 +84,7 @@ function useIssues(action: HintAction): readonly PlanIssue[] {
   return (issues ?? []).filter((issue) => suggestedBy(issue).some((one) => one.action === action));
 }
 
-function Reasons({ issues }: { readonly issues: readonly PlanIssue[] }) {
+function Reasons({ issues }: { readonly issues: readonly Pick<PlanIssue, 'message'>[] }) {
   const sentence = useSentence();
   return issues.map(({ message }) => (
     <p key={english(message)} className={styles.box}>
@@ -127,7 +127,11 @@ function contains(value: MessageValue, part: Message): boolean {
 
 function StartEmptyDialog() {
   const say = useSay();
-  const issues = useIssues('start-empty');
+  const planned = useIssues('start-empty');
+  const problems = useLive(({ liveState }) => liveState?.problems);
+  // The Overview offers this dialog before there is a plan.
+  const issues = planned.length > 0 ? planned : (problems ?? []).filter(({ code }) => code === 'data-lost');
+  const isLost = issues.every(({ code }) => code === 'data-lost');
   const [chosen, setChosen] = useState<string[]>([]);
   const datacenters = useDocument((state) => state.shown.draft.datacenters)
     .flatMap(({ name }) => name ?? [])
@@ -147,7 +151,9 @@ function StartEmptyDialog() {
       <Reasons issues={issues} />
       <p className={styles.text}>
         {say(
-          msg`The new servers start without keys, services or tokens. If the former servers still run, there will be two separate clusters. Nothing changes until you run the plan.`,
+          isLost
+            ? msg`The servers start without keys, services or tokens. You can then restore a snapshot. Nothing changes until you run the plan.`
+            : msg`The new servers start without keys, services or tokens. If the former servers still run, there will be two separate clusters. Nothing changes until you run the plan.`,
         )}
       </p>
       <Checkbox.Group value={chosen} onChange={setChosen}>
@@ -156,7 +162,11 @@ function StartEmptyDialog() {
             key={name}
             mt={6}
             value={name}
-            label={say(msg`The former servers of ${name} are permanently gone, or never existed`)}
+            label={say(
+              isLost
+                ? msg`Start ${name} without its data`
+                : msg`The former servers of ${name} are permanently gone, or never existed`,
+            )}
           />
         ))}
       </Checkbox.Group>

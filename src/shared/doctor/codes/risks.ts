@@ -101,6 +101,10 @@ export const CLUSTER_RISKS = {
     msg`Someone changed a file that the agent has not read since its adoption`,
     msg`Make the change in the cluster’s document instead.`,
   ),
+  'not-restored': entry(
+    msg`The data from before a loss is not restored`,
+    msg`Restore the snapshot from before the loss, or delete it if you no longer need that data.`,
+  ),
   'snapshot-old': entry(msg`The last snapshot is old`, msg`Save a snapshot.`),
   'identity-unknown': entry(
     msg`The cluster cannot be identified`,

@@ -59,8 +59,12 @@ const isEnd = ({ kind }: Event): boolean => kind === 'stopping' || kind === 'exi
 /** Returns whether a server's Raft log was empty at a start; undefined if its log does not say. */
 function startedEmpty(own: readonly Event[], up: Event): boolean | undefined {
   const line = own.findLast(({ kind, first }) => kind === 'raft-index' && isWithin(first, up, NEAR_MS, 1000));
-  // With `bootstrap`, a server writes its first entry before it logs the index.
-  return line === undefined || line.subject === '1' ? undefined : line.subject === '0';
+  if (line?.subject !== '1') return line && line.subject === '0';
+  // With `bootstrap`, a server writes its first entry before it logs the index, so only its term tells.
+  const next = own
+    .slice(own.indexOf(line) + 1)
+    .find(({ kind }) => kind === 'first-election' || kind === 'raft-index');
+  return next?.kind === 'first-election' ? true : undefined;
 }
 
 /** The kernel names only the program that it kills, so its record counts only at the time of a kill, or if no exit is known. */

@@ -1,16 +1,16 @@
 /** The findings about the last hours. */
 
 import type { Skipped } from '../../live/rules/rule.js';
-
 import { msg } from '../../text/index.js';
 import { defined } from '../../values/defined.js';
 import type { Case, CauseRule } from '../rules/case.js';
 import { type Episode, episodesOf } from './episodes.js';
 import { spanOfRun } from './events.js';
 import type { AgentHistory } from './evidence.js';
+import { startedEmpty } from './lost-data.js';
 import { repeatingErrors } from './notes.js';
 
-export const HISTORY_RULES: readonly CauseRule[] = [repeatingErrors];
+export const HISTORY_RULES: readonly CauseRule[] = [startedEmpty, repeatingErrors];
 
 /** Returns what could not be checked, if the user asked for it. */
 export function historyGaps({ evidence: { history } }: Case): Skipped[] {

@@ -29,6 +29,8 @@ const SIGNS = [
   ['joined', /serf\.lan\S*: serf: EventMemberJoin: (\S+)/],
   ['suspects', /memberlist\.lan\S*: memberlist: Suspect (\S+) has failed/],
   ['restored', /raft: restored user snapshot/],
+  // Term 1 is the bootstrap, so only a cluster that has never had a leader votes in term 2.
+  ['first-election', /raft: entering candidate state: .*\bterm=2\b/],
   ['won', /cluster leadership acquired/],
   ['elected', new RegExp(`New leader elected${id('payload')}`)],
   ['resigned', /cluster leadership lost|failed to contact quorum of nodes/],

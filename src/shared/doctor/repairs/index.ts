@@ -1,5 +1,5 @@
 /** Finds the repair of a finding. Pure. */
-import { isSplit } from '../../live/server-sets.js';
+import { hasLostData, isSplit } from '../../live/server-sets.js';
 import { msg } from '../../text/index.js';
 import type { FindingCode } from '../codes.js';
 import type { Finding, InspectedEvidence } from '../types.js';
@@ -122,6 +122,8 @@ export function repairOf(finding: Finding, evidence: InspectedEvidence): Repair 
   const lost = site.lostServers;
   if (operation?.kind === 'apply' && lost.length > 0) return undefined;
   if (operation?.kind === 'start' && lost.includes(operation.node)) return undefined;
+  // Only the user may decide to go on without the data.
+  if (operation !== undefined && hasLostData(site.live.problems)) return undefined;
   return [...steps, ...choices.flatMap((choice) => choice.steps)].every(isPrintable) ? repair : undefined;
 }
 

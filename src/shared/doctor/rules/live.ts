@@ -1,8 +1,10 @@
 /** The rules that need only the problems of `status`. The Overview runs them alone, and `doctor` runs them after those with better evidence. */
+
 import { groupBy } from '../../group-by.js';
 import { LEADERLESS } from '../../live/status.js';
-import type { LiveProblem } from '../../live/types.js';
+import type { LiveProblem, LiveProblemCode } from '../../live/types.js';
 import { causeOf, type Message, msg, namesOr } from '../../text/index.js';
+import type { FindingCode } from '../codes.js';
 import {
   type Cause,
   type CauseRule,
@@ -53,6 +55,42 @@ function outageText({ code, datacenter, message }: LiveProblem, down: readonly D
   return code === 'quorum-lost'
     ? msg`${datacenter} has lost quorum: ${why}`
     : msg`${datacenter} has no leader: ${why}`;
+}
+
+/** The problems and findings that lost data does not cause. */
+const APART_FROM_DATA: ReadonlySet<LiveProblemCode | FindingCode> = new Set([
+  'data-lost',
+  'host-unreachable',
+  'docker-unavailable',
+  'disk-filling',
+  'disk-full',
+  'disk-read-only',
+  'clock-apart',
+  'port-open',
+  'work-unfinished',
+]);
+
+/** Explains nearly all problems of a datacenter that has lost its data: they cannot be solved before it is restored. */
+const lostData: CauseRule<LiveCase> = (c) =>
+  c.problems.map(
+    (problem) =>
+      problem.code === 'data-lost' && {
+        ...shownIn(c, [problem]),
+        code: 'data-lost',
+        message: problem.message,
+        next: problem.hint,
+        explains: (one) =>
+          one === problem || (one.datacenter === problem.datacenter && !APART_FROM_DATA.has(one.code)),
+      },
+  );
+
+/** Drops the causes that only follow from a loss that `status` has found. Their advice would lead away from the restore. */
+export function withoutEffectsOfLoss<C extends LiveCase>(c: C): C {
+  const lost = c.problems.flatMap(({ code, datacenter }) => (code === 'data-lost' ? datacenter : []));
+  const causes = c.causes.filter(
+    ({ code, datacenter }) => APART_FROM_DATA.has(code) || !lost.includes(datacenter),
+  );
+  return { ...c, causes };
 }
 
 /** Explains a datacenter without a leader by its servers that are down. */
@@ -141,8 +179,14 @@ const failingChecks: CauseRule<LiveCase> = (c) => {
   });
 };
 
+export const LOSS_RULES = [lostData];
 export const DOWN_RULES = [outages, failures];
 export const SYNC_RULES = [cannotSync];
 export const FAILING_RULES = [failingChecks];
 
-export const LIVE_RULES: readonly CauseRule<LiveCase>[] = [...DOWN_RULES, ...SYNC_RULES, ...FAILING_RULES];
+export const LIVE_RULES: readonly CauseRule<LiveCase>[] = [
+  ...LOSS_RULES,
+  ...DOWN_RULES,
+  ...SYNC_RULES,
+  ...FAILING_RULES,
+];

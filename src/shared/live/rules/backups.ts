@@ -1,19 +1,22 @@
 /** Rules on the age of snapshots. */
 import { mapReading, unavailable, visibleIn } from '../../reading.js';
 import { isTooOld } from '../../snapshots/index.js';
-import { msg } from '../../text/index.js';
+import { msg, suggest } from '../../text/index.js';
 import { isEqual } from '../merge.js';
 import { problem } from '../problems.js';
-import type { Survey } from '../survey.js';
+import type { HostHealth, Survey } from '../survey.js';
 import type { LiveProblem } from '../types.js';
 import { type Cluster, eachDatacenter, eachHost, rule } from './rule.js';
+
+const WEEK_MS = 7 * 24 * 3600_000;
+
+const lastDaily = (health: HostHealth | undefined): string | undefined =>
+  health?.snapshot?.failed === false ? health.snapshot.at : health?.lastSaved;
 
 /** Returns the time of the last good snapshot on these hosts or on this computer, ISO 8601. */
 export const lastSaved = ({ hosts, snapshots }: Pick<Survey, 'hosts' | 'snapshots'>): string | undefined =>
   [
-    ...hosts
-      .flatMap(({ health }) => visibleIn(health)?.snapshot ?? [])
-      .flatMap(({ at, failed }) => (failed ? [] : at)),
+    ...hosts.flatMap(({ health }) => lastDaily(visibleIn(health)) ?? []),
     ...(visibleIn(snapshots) ?? []).map(({ takenAt }) => takenAt),
   ]
     .sort()
@@ -54,6 +57,25 @@ const hasNoBackups = ({ hosts, snapshots }: ReturnType<typeof withBackups>[numbe
   hosts.every(
     ({ health }) => health.state === 'complete' && health.value.lacksTimer && !health.value.snapshot,
   );
+
+/** Returns the problem of timers that have saved nothing for a week. A snapshot on this computer does not excuse them. */
+function stoppedTimers({ hosts, place }: ReturnType<typeof withBackups>[number]): LiveProblem | undefined {
+  const ages: number[] = [];
+  for (const { health } of hosts) {
+    if (health.state !== 'complete') return undefined;
+    const since = lastDaily(health.value) ?? health.value.timerSince;
+    if (since !== undefined && !health.value.lacksTimer)
+      ages.push(health.at + health.value.vitals.clockOffsetMs - Date.parse(since));
+  }
+  if (ages.length === 0 || Math.min(...ages) <= WEEK_MS) return undefined;
+  const found = problem(
+    'snapshot-old',
+    place,
+    msg`the hosts of ${place.datacenter} have saved no daily snapshot for more than a week`,
+    msg`Apply the document to restore their timers${suggest('apply')}. If the plan has no changes, run systemctl start --all 'raftyard-snapshot-*' on a server’s host, and read journalctl -u 'raftyard-snapshot-*'.`,
+  );
+  return { ...found, severity: 'error' };
+}
 
 export const BACKUP_RULES = [
   rule({
@@ -102,6 +124,8 @@ export const BACKUP_RULES = [
               : msg`Apply the document to install the timers. If the hosts have no systemd, save snapshots from this computer.`,
           ),
         ];
+      const stopped = stoppedTimers(scope);
+      if (stopped !== undefined) return [stopped];
       const timers = hosts.flatMap(({ health }) => visibleIn(health) ?? []);
       const last = lastSaved(scope);
       // If the last run failed, which is reported separately, earlier snapshots may exist.

@@ -15,6 +15,7 @@ import { FAILED_CONTAINER_RULES } from './failed-containers.js';
 import { FEDERATION_RULES } from './federation.js';
 import { gapProblems } from './gaps.js';
 import { HOST_RULES } from './hosts.js';
+import { LOST_DATA_RULE } from './lost-data.js';
 import { MEMBER_RULES } from './members.js';
 import { OPEN_WORK_RULE } from './open-work.js';
 import { OWN_HOST_RULE } from './own-host.js';
@@ -25,6 +26,7 @@ import { SERVICE_RULES } from './services.js';
 import { SPLIT_RULES } from './split.js';
 
 const RULES = [
+  LOST_DATA_RULE,
   OPEN_WORK_RULE,
   RAFT_RULES,
   MEMBER_RULES,

@@ -45,7 +45,7 @@ export function prepareDatacenter(
   name: string,
   nodes: readonly DesiredNode[],
   facts: Facts,
-  options: Omit<NodeOptions, 'leadership' | 'follows' | 'refused'>,
+  options: Omit<NodeOptions, 'leadership' | 'follows' | 'refused'> & { readonly lostData: boolean },
   topology: Topology,
   builder: PlanBuilder,
 ): Datacenter {
@@ -67,7 +67,9 @@ export function prepareDatacenter(
   const away = nodes
     .filter(({ role, host }) => role === 'server' && facts[host]?.reachable !== true)
     .map((node) => ({ node }));
-  const outage = works.some(({ certificates }) => certificates?.repaired !== undefined);
+  // The clients' certificates come from the Connect CA, which is part of the servers' data.
+  const hasNewCa = topology.secure.tls && options.lostData;
+  const outage = hasNewCa || works.some(({ certificates }) => certificates?.repaired !== undefined);
   return {
     name,
     leadership,
@@ -78,7 +80,7 @@ export function prepareDatacenter(
   };
 }
 
-/** Marks a running client that has lost its servers, whose certificates are being repaired. */
+/** Marks a running client that has lost its servers, whose certificates are being repaired, or whose data was lost. */
 function withRestart(work: NodeWork): NodeWork {
   const { node, need, facts, certificates } = work;
   const lost =

@@ -3,6 +3,7 @@
  * the others one after the other. In a new cluster: everything at once, as far as tokens allow it.
  * Source: https://developer.hashicorp.com/consul/docs/upgrade/instructions/general
  */
+import { primaryDatacenter } from '../../desired/index.js';
 import type { DesiredNode } from '../../desired/types.js';
 import type { Topology } from '../../topology/types.js';
 import type { PlanBuilder } from '../builder.js';
@@ -24,6 +25,7 @@ export interface Order {
   /** Steps that must succeed before a running agent is stopped. */
   readonly saved: readonly string[];
   readonly rollOut: RollOut;
+  readonly emptied: ReadonlySet<string>;
   readonly atOnce: AtOnce;
   readonly secrets: PlanOptions['secrets'];
   readonly makeTokens: MakeTokens;
@@ -39,12 +41,10 @@ export function addInOrder(builder: PlanBuilder, order: Order): Ordered {
   const works = datacenters.flatMap((datacenter) => datacenter.works);
   const still = rollOut.change !== 'roll-out';
   const reset = still && secrets?.asked === 'reset-acl';
-  const tokenless = still
-    ? withoutToken(
-        works.filter(({ held }) => held === undefined),
-        secrets,
-      )
-    : [];
+  const changeable = works.filter(({ held }) => still && held === undefined);
+  // The tokens in the agents' files were lost with the data of the primary datacenter.
+  const hasLostTokens = topology.secure.acl && order.emptied.has(primaryDatacenter(topology));
+  const tokenless = hasLostTokens ? changeable : withoutToken(changeable, secrets);
   const locked = still && topology.secure.acl;
   const tokens = tokenless.length > 0 || reset || (locked && needsMoreRights(works));
   // A client needs its token to start: if a datacenter is new, all servers start first and create the tokens.

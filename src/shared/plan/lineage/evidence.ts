@@ -1,13 +1,11 @@
 /** A datacenter starts without data only if there is evidence that it does not exist. An unreachable host is not an empty one. */
-import { CLUSTER_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { type Message, msg, nameList, suggest } from '../../text/index.js';
 import type { Host } from '../../topology/types.js';
 import { sameAddress } from '../../values/index.js';
 import type { Draft } from '../draft.js';
-import type { HostFacts } from '../facts.js';
-import { hasUnusableDocker, isInspected } from '../host/containers.js';
-import { isBlank, runsServer } from '../server-data.js';
+import { hasUnusableDocker } from '../host/containers.js';
+import { isEmptyHost } from '../server-data.js';
 import { isSkipped } from '../skipped.js';
 import type { PlanIssue } from '../types.js';
 import {
@@ -20,14 +18,6 @@ import {
   lineageOnHosts,
   sharesHost,
 } from './find.js';
-
-/** Returns whether a host was inspected, and has no data of a server of the cluster. */
-function isEmpty(found: HostFacts | undefined, clusterId: string): boolean {
-  if (!isInspected(found)) return false;
-  const own = found.containers.filter(({ labels }) => labels[CLUSTER_LABEL] === clusterId);
-  if (own.length > 0) return own.every((container) => !runsServer(container) || isBlank(container, found));
-  return found.volume?.labels[CLUSTER_LABEL] !== clusterId;
-}
 
 /** Returns the addresses at which any record has servers of a datacenter. @param own its nodes */
 function formerAddresses({ topology, facts, options }: Draft, own: readonly DesiredNode[], name: string) {
@@ -92,7 +82,7 @@ export function emptyStartBlocker(draft: Draft, own: readonly DesiredNode[], nam
   const unlessEmpty = (address: string): string[] => {
     const host = topology.hosts.find(({ advertise }) => sameAddress(advertise, address));
     if (host === undefined) return [address];
-    return isEmpty(facts[host.name], topology.id) ? [] : [host.name];
+    return isEmptyHost(facts[host.name], topology.id) ? [] : [host.name];
   };
   const former = formerAddresses(draft, own, name).flatMap(unlessEmpty);
   const unusable = former.filter((host) => hasUnusableDocker(facts[host]));

@@ -59,13 +59,21 @@ export interface KnownClusters {
   readonly unfinished?: string | undefined;
   /** An earlier version, which recorded no lineage, deployed the cluster from this computer and has not destroyed it. */
   readonly deployed?: boolean | undefined;
-  /** The servers of that cluster, from its latest snapshots. */
+  /** The last run of this computer that started or removed agents was a destroy. */
+  readonly destroyed?: boolean | undefined;
+  /** The snapshot of each datacenter that a restore would take from this computer. */
+  readonly toRestore?: readonly {
+    readonly datacenter: string;
+    readonly name: string;
+    readonly takenAt: string;
+  }[];
+  /** The servers of the cluster that an earlier version deployed, from its latest snapshots. */
   readonly unrecorded?: Pick<Lineage, 'name' | 'servers'> | undefined;
 }
 
 /** Explicit consent to what lineages and revisions would prevent. */
 export interface LineageOptions {
-  /** Datacenters that may start without data, although their former servers cannot be checked. */
+  /** Datacenters that may start without data, although they had some, or their former servers cannot be checked. */
   readonly startEmpty?: readonly string[] | undefined;
   /** Go on although the plan undoes a revision that this computer has not seen. */
   readonly overwrite?: boolean | undefined;

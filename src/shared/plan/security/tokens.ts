@@ -39,8 +39,8 @@ const replacing = (secrets: PlanSecrets, names: readonly string[]): PlanSecrets 
 });
 
 /** Returns whether ACLs were bootstrapped: only then does a server get a file with its token. */
-function hasTokens({ nodes, facts, rollOut }: Draft, secrets: PlanSecrets): boolean {
-  if (rollOut.active.has('acl')) return false;
+function hasTokens({ nodes, facts, rollOut, lost }: Draft, secrets: PlanSecrets): boolean {
+  if (rollOut.active.has('acl') || lost.some(({ loss }) => loss === 'without-tokens')) return false;
   return nodes.some(({ role, host, secret }) => {
     const found = facts[host];
     if (role !== 'server' || secret === undefined || found?.reachable !== true) return false;

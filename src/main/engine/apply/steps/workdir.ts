@@ -2,7 +2,7 @@
 
 import { OWN_LABELS } from '../../../../shared/desired/own-containers.js';
 import { statePath } from '../../../../shared/desired/paths.js';
-import { BESIDE_SNAPSHOTS, DAILY_SNAPSHOTS } from '../../../../shared/desired/snapshot-folder.js';
+import { FOLDER_CONTENT } from '../../../../shared/desired/snapshot-folder.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import type { HostState } from '../../../../shared/plan/facts.js';
 import { movedFiles, rulesOfBoth } from '../../../../shared/plan/host/workdir-state.js';
@@ -35,7 +35,7 @@ drop() { [ "$from/$1" -ef "$to/$1" ] || rm -f -- "$from/$1"; }
 move_snapshots() {
   if [ "$snapshots" != yes ] || [ ! -d "$from/snapshots" ]; then return; fi
   cd -- "$from/snapshots"
-  for name in ${DAILY_SNAPSHOTS} ${Object.values(BESIDE_SNAPSHOTS).join(' ')}; do
+  for name in ${FOLDER_CONTENT.join(' ')}; do
     [ -f "$name" ] || continue
     [ "$to/snapshots/$name" -nt "$name" ] || put "snapshots/$name"
     sync

@@ -29,7 +29,7 @@ const LIMIT = [
 
 const START_EMPTY = [
   '--start-empty <datacenter>',
-  msg`If the hosts of this datacenter’s former servers are gone for good, start the datacenter without their data (repeatable)`
+  msg`Start this datacenter without its data, if that is lost or its former hosts are gone for good (repeatable)`
     .template,
   (name: string, names: readonly string[] = []): string[] => [...names, name],
 ] as const;

@@ -1,6 +1,6 @@
 /** Scheduled snapshots in exports. */
 
-import { DAILY_SNAPSHOTS, savesDaily, snapshotPaths } from '../../../desired/snapshot-folder.js';
+import { FOLDER_MARKS, savesDaily, snapshotPaths } from '../../../desired/snapshot-folder.js';
 import type { DesiredNode } from '../../../desired/types.js';
 import { raftSnapshot } from '../../../export/setup/cluster-script.js';
 import { tokenWord, withSecrets } from '../../../export/setup/secret-reader.js';
@@ -25,7 +25,7 @@ function timerSetup({ snapshots, clusterId, workdir, node }: DesiredNode): Setup
       ...snapshots.files.map(putFile),
       commandLine(['systemctl', 'enable', '-q', `${unit}.timer`]),
       commandLine(['systemctl', 'restart', `${unit}.timer`]),
-      `ls ${quote(folder)}/${DAILY_SNAPSHOTS} >/dev/null 2>&1 || sh ${quote(script)} 3 || fail 'The first snapshot cannot be saved.'`,
+      `${commandLine(['grep', '-qsxF', clusterId, `${folder}/${FOLDER_MARKS.owner}`])} || sh ${quote(script)} 3 || fail 'The first snapshot cannot be saved.'`,
       `say ${quote(`Daily snapshots are in ${folder}. They give full access to the cluster.`)}`,
       'else',
       "say 'This host has no systemd, so it saves no daily snapshots.'",

@@ -9,13 +9,14 @@ import type { ReachableFacts } from '../../../plan/facts.js';
 import { existingContainer } from '../../../plan/host/compare.js';
 import { addFileStep } from '../../../plan/host/file-step.js';
 import { digestAt } from '../../../plan/host/files.js';
-import { changesHost } from '../../../plan/step-kinds.js';
+import { ownFolder } from '../../../plan/lost-data/facts.js';
 import type { PlanIssue } from '../../../plan/types.js';
 import { commandLine, quote } from '../../../shell/quote.js';
 import { msg } from '../../../text/index.js';
 import type { OnHost, TokenSteps } from '../../contract/plan.js';
 import { SNAPSHOT_POLICY, snapshotToken } from '../desired/acl.js';
-import { timerFiles, withTokenOf } from '../desired/timer.js';
+import { withTokenOf } from '../desired/script.js';
+import { timerFiles } from '../desired/timer.js';
 
 const pathsOf = ({ clusterId, workdir }: DesiredNode): SnapshotPaths => snapshotPaths(clusterId, workdir);
 
@@ -28,11 +29,6 @@ const hasTimerFiles = ({ node, facts }: OnHost): boolean =>
 /** Returns the timer's files that differ from what this Raftyard writes. */
 const outdatedFiles = ({ node, facts }: OnHost): readonly DesiredFile[] =>
   (node.snapshots?.files ?? []).filter(({ path, content }) => digestAt(facts, path) !== sha256Hex(content));
-
-function isAsReleased({ node, facts }: OnHost, path: string): boolean {
-  const content = node.snapshots?.released[path];
-  return content !== undefined && digestAt(facts, path) === sha256Hex(content);
-}
 
 /**
  * Returns the changes that a host's timer needs. The timer counts as enabled if systemd's link points to the correct unit. @param digest of
@@ -48,12 +44,11 @@ export function timerNeed(
   }
   if (!facts.systemd) return { kind: 'none' };
   const files = outdatedFiles({ node, facts });
-  const differs = files.some((file) => !isAsReleased({ node, facts }, file.path));
   const { token } = node.snapshots;
   const have = digestAt(facts, path);
   if (token !== undefined && (have === undefined || have !== digest?.(token)))
     return { kind: 'on', files, token };
-  return differs || digestAt(facts, link) === undefined ? { kind: 'on', files } : { kind: 'none' };
+  return files.length > 0 || digestAt(facts, link) === undefined ? { kind: 'on', files } : { kind: 'none' };
 }
 
 /**
@@ -97,16 +92,6 @@ function tokensMade({ steps }: PlanBuilder, tokens: TokenSteps): readonly string
   return made === undefined ? tokens.make(steps.map(({ id }) => id)) : [made.id];
 }
 
-/** Replaces the files that an earlier release wrote, but only on a host that the plan changes as root anyway. */
-function addRefresh(builder: PlanBuilder, host: OnHost): void {
-  const { node, facts } = host;
-  const files = outdatedFiles(host).filter(({ path }) => isAsReleased(host, path));
-  if (files.length === 0) return;
-  const own = builder.stepsOn(node.host);
-  if (own.some(changesHost) && own.some(({ needsRoot }) => needsRoot))
-    addTimer(builder.lane(node), facts, { kind: 'on', files }, []);
-}
-
 /** Adds the steps that start or remove timers. @param tokens null without a leader: timers with a token then stay as they are */
 export function addTimers(
   builder: PlanBuilder,
@@ -115,10 +100,7 @@ export function addTimers(
 ): void {
   const first: string[] = [];
   for (const { node, facts, timer } of hosts) {
-    if (timer === undefined) {
-      if (tokens !== null) addRefresh(builder, { node, facts });
-      continue;
-    }
+    if (timer === undefined) continue;
     const [has, wants] = [hasToken({ node, facts }), node.snapshots?.token !== undefined];
     if ((has || wants) && tokens === null) continue;
     const needs = wants
@@ -174,7 +156,7 @@ export function addRevocation(builder: PlanBuilder, hosts: readonly OnHost[]): r
 function addTimer(lane: Lane, facts: ReachableFacts, need: TimerNeed, needs: readonly string[]): void {
   const { node } = lane;
   const { unit, folder, token } = pathsOf(node);
-  if (need.kind === 'off') addTimerRemoval(lane, facts, false, needs);
+  if (need.kind === 'off') addTimerRemoval(lane, facts, 'stay', needs);
   if (need.kind !== 'on') return;
   if (need.token !== undefined)
     lane.add(
@@ -202,7 +184,7 @@ function addTimer(lane: Lane, facts: ReachableFacts, need: TimerNeed, needs: rea
         'systemctl daemon-reload',
         `systemctl enable ${unit}.timer`,
         `systemctl restart ${unit}.timer`,
-        `systemctl start ${unit}.service   # at the end, if the host has no snapshot yet`,
+        `systemctl start ${unit}.service   # at the end, if the host has no snapshot of the last day`,
       ],
       undo: msg`destroy removes the timer and the snapshots`,
       needs,
@@ -210,11 +192,14 @@ function addTimer(lane: Lane, facts: ReachableFacts, need: TimerNeed, needs: rea
   );
 }
 
-/** Adds the steps that remove the timer. @param archives removes the snapshots too */
+/**
+ * Adds the steps that remove the timer.
+ * @param snapshots they `stay` with the node, are `left` behind without it, or are `deleted`
+ */
 export function addTimerRemoval(
   lane: Lane,
   facts: ReachableFacts,
-  archives: boolean,
+  snapshots: 'stay' | 'left' | 'deleted',
   needs: readonly string[] = [],
 ): void {
   const { node } = lane;
@@ -222,9 +207,19 @@ export function addTimerRemoval(
   const { unit, folder, service, timer, script, token } = pathsOf(node);
   // An interrupted removal may have left some of them.
   const runs = hasTimerFiles({ node, facts });
-  if (!runs && !archives) return;
+  const own = ownFolder(node.clusterId, facts);
+  const isOthers = facts.snapshots !== undefined && own === undefined;
+  const archives = snapshots === 'deleted' && !isOthers;
+  const leaves = snapshots === 'left' && own !== undefined;
+  if (!runs && !archives && !leaves) return;
   lane.add(
-    { kind: 'snapshot-timer', unit, on: false, ...(archives ? { folder } : {}) },
+    {
+      kind: 'snapshot-timer',
+      unit,
+      on: false,
+      ...(archives && { folder }),
+      ...(leaves && { leaves: folder }),
+    },
     {
       title: archives
         ? msg`Remove the daily snapshots from ${node.host}`

@@ -1,0 +1,93 @@
+/** The rule on datacenters that have lost their data. */
+
+import { MANAGEMENT_TOKEN } from '../../desired/index.js';
+import { lossHint, lossText } from '../../plan/lost-data/text.js';
+import {
+  type HostFolder,
+  lossOf,
+  newestSnapshot,
+  type ServerData,
+  unrestoredSnapshot,
+} from '../../plan/lost-data/verdict.js';
+import { openAmong } from '../../plan/open-work/rules.js';
+import { visibleIn } from '../../reading.js';
+import { quote } from '../../shell/quote.js';
+import { msg, suggest } from '../../text/index.js';
+import { addressOf, sameAddress } from '../../values/index.js';
+import type { DatacenterEvidence, Evidence, PlannedNode } from '../evidence.js';
+import { leaderIn } from '../merge.js';
+import { problem } from '../problems.js';
+import type { HostSurvey } from '../survey.js';
+import { eachDatacenter, rule } from './rule.js';
+
+function dataOf(
+  { survey }: Evidence,
+  { name: datacenter, servers, planned }: DatacenterEvidence,
+  { name }: PlannedNode,
+  host: HostSurvey | undefined,
+): ServerData {
+  const view = servers.find(({ node }) => node === name);
+  const leader = view === undefined ? '' : leaderIn(view);
+  const self = view && visibleIn(view.self);
+  const data = host?.data && visibleIn(host.data);
+  if (leader !== '' && self !== undefined)
+    return planned?.some(({ address }) => sameAddress(address, addressOf(leader)))
+      ? { index: self.stats?.lastIndex }
+      : {};
+  // Hosts are surveyed less often than agents, so a server with a leader may have data by now.
+  if (leader === '' && data?.isEmpty) return { isEmpty: true };
+  const isRejected = visibleIn(survey.rejectedTokens)?.some(
+    (one) => one.token === MANAGEMENT_TOKEN && one.datacenter === datacenter,
+  );
+  return isRejected && host?.savesDaily ? { rejectingId: data?.nodeId } : {};
+}
+
+function folderOf(host: HostSurvey | undefined): HostFolder[] {
+  const folder = host && ((host.data && visibleIn(host.data)?.folder) ?? visibleIn(host.health)?.folder);
+  return host === undefined || folder === undefined ? [] : [{ ...folder, host: host.host }];
+}
+
+export const LOST_DATA_RULE = rule({
+  subject: msg`the servers’ data`,
+  codes: ['data-lost', 'not-restored'],
+  over: eachDatacenter,
+  // The rules on hosts report what cannot be read, and an unread server proves no loss.
+  needs: (_, { evidence }) => (evidence.offers.agents ? {} : undefined),
+  check: (_, { seen, place }, { evidence }) => {
+    const { hosts, toRestore = [] } = evidence.survey;
+    const records = hosts.flatMap(({ health }) => visibleIn(health) ?? []);
+    const open = openAmong(records.flatMap(({ work = [] }) => work));
+    // The data may be on other hosts, or may have been deleted on purpose.
+    if (
+      records.some(({ serversMoved }) => serversMoved) ||
+      open.some(({ operation }) => operation === 'destroy')
+    )
+      return [];
+    const nodes = (seen.planned ?? []).filter(({ role }) => role === 'server');
+    const hostOf = (node: PlannedNode) => hosts.find(({ host }) => host === node.host);
+    const servers = nodes.map((node) => dataOf(evidence, seen, node, hostOf(node)));
+    const folders = nodes.flatMap((node) => folderOf(hostOf(node)));
+    const hasRun =
+      records.some(({ datacenter }) => datacenter === seen.name) ||
+      folders.some(({ archives, left }) => archives.length > 0 && !left);
+    const loss = lossOf(servers, folders, hasRun);
+    if (loss !== undefined) {
+      const here = toRestore.filter(({ datacenter }) => datacenter === seen.name);
+      const lost = { datacenter: seen.name, loss, newest: newestSnapshot(folders, here) };
+      return [problem('data-lost', place, lossText(lost), lossHint(lost))];
+    }
+    const restores = records.flatMap(
+      ({ datacenter, restoredAt }) => (datacenter === seen.name && restoredAt) || [],
+    );
+    const spared = unrestoredSnapshot(servers, folders, restores.sort().at(-1));
+    return [
+      spared &&
+        problem(
+          'not-restored',
+          place,
+          msg`${seen.name} runs without the data that it had before a loss. The last snapshot of that data is ${spared.name}`,
+          msg`Restore that snapshot to replace the current data${suggest('snapshot-restore', quote(spared.name))}. If you no longer need the snapshot, delete it.`,
+        ),
+    ];
+  },
+});

@@ -1,0 +1,98 @@
+/** Finds the datacenters without data in the facts of a plan. */
+
+import { primaryDatacenter } from '../../desired/index.js';
+import { CLUSTER_LABEL } from '../../desired/labels.js';
+import { savesDaily } from '../../desired/snapshot-folder.js';
+import { isFolderOf } from '../../probes/snapshot-folder.js';
+import { hostOf } from '../../topology/index.js';
+import type { Topology } from '../../topology/types.js';
+import { addressOf, sameAddress } from '../../values/index.js';
+import type { Facts, HostFacts } from '../facts.js';
+import { addressesIn, continuedLineage } from '../lineage/find.js';
+import type { KnownClusters } from '../lineage/types.js';
+import { openIn } from '../open-work/facts.js';
+import { aclSeen } from '../security/seen.js';
+import { isEmptyHost, serversOn } from '../server-data.js';
+import { recordedDatacenter } from './record.js';
+import type { LostDatacenter } from './text.js';
+import { type HostFolder, lossOf, newestSnapshot, type ServerData } from './verdict.js';
+
+/** Returns a host's folder of daily snapshots, if it is the cluster's own. */
+export function ownFolder(clusterId: string, found: HostFacts | undefined): HostFolder | undefined {
+  if (found?.reachable !== true || found.snapshots === undefined) return undefined;
+  return isFolderOf(found.snapshots, clusterId, found.workdir.state)
+    ? { ...found.snapshots, host: found.host }
+    : undefined;
+}
+
+const serverHostsIn = ({ datacenters }: Topology, name: string): string[] =>
+  datacenters
+    .filter((one) => one.name === name)
+    .flatMap(({ nodes }) => nodes.flatMap(({ role, host }) => (role === 'server' ? host : [])));
+
+/** Returns whether the hosts prove that no server of a datacenter has data, including those that the document has moved. */
+export function hasNoData(topology: Topology, facts: Facts, name: string): boolean {
+  const others = serversOn(topology, facts).flatMap(({ datacenter, host }) =>
+    (datacenter ?? name) === name ? host : [],
+  );
+  return [...serverHostsIn(topology, name), ...others].every((host) => isEmptyHost(facts[host], topology.id));
+}
+
+/** Returns whether a datacenter has started without its data, and has saved no daily snapshot since. */
+export const hasJustLostData = (topology: Topology, facts: Facts, name: string): boolean =>
+  serverHostsIn(topology, name).some((host) => ownFolder(topology.id, facts[host])?.archives[0]?.beforeLoss);
+
+function serverData(
+  topology: Topology,
+  facts: Facts,
+  name: string,
+  addresses: readonly string[],
+): ServerData[] {
+  const isRejected =
+    name === primaryDatacenter(topology) && savesDaily(topology) && aclSeen(facts)?.found === 'rejected';
+  return addresses.map((address): ServerData => {
+    const host = topology.hosts.find(({ advertise }) => sameAddress(advertise, address));
+    const found = host && facts[host.name];
+    if (found?.reachable !== true) return {};
+    if (isEmptyHost(found, topology.id)) return { isEmpty: true };
+    const { agent, containers } = found;
+    if (agent !== undefined)
+      return addresses.some((one) => sameAddress(one, addressOf(agent.leader)))
+        ? { index: agent.lastIndex }
+        : {};
+    const running = containers.find((one) => one.running && one.labels[CLUSTER_LABEL] === topology.id);
+    return isRejected ? { rejectingId: running?.nodeId } : {};
+  });
+}
+
+/** Returns the datacenters that provably had data, and have lost it. */
+export function lostDatacenters(
+  topology: Topology,
+  facts: Facts,
+  known: KnownClusters = { lineages: [] },
+): LostDatacenter[] {
+  if (openIn(facts).some(({ operation }) => operation === 'destroy')) return [];
+  // A host that was unreachable during a destroy has an outdated lineage.
+  const lineage = continuedLineage(topology, facts, known);
+  const recorded = new Set(
+    topology.hosts.map((host) => {
+      const found = facts[host.name];
+      return found?.reachable === true
+        ? recordedDatacenter(topology, host, { ...found.workdir, lineage })
+        : undefined;
+    }),
+  );
+  return topology.datacenters.flatMap(({ name: datacenter }): LostDatacenter[] => {
+    const hosts = serverHostsIn(topology, datacenter);
+    const former = lineage === undefined ? [] : addressesIn(lineage, datacenter);
+    const addresses = [...hosts.map((host) => hostOf(topology, host).advertise), ...former];
+    const folders = hosts.flatMap((host) => ownFolder(topology.id, facts[host]) ?? []);
+    const hasArchives =
+      !known.destroyed && folders.some(({ archives, left }) => archives.length > 0 && !left);
+    const hasRun = recorded.has(datacenter) || hasArchives;
+    const loss = lossOf(serverData(topology, facts, datacenter, addresses), folders, hasRun);
+    if (loss === undefined || (loss === 'empty' && !hasNoData(topology, facts, datacenter))) return [];
+    const here = (known.toRestore ?? []).filter((one) => one.datacenter === datacenter);
+    return [{ datacenter, loss, newest: newestSnapshot(folders, here) }];
+  });
+}

@@ -1,0 +1,38 @@
+/** The words for lost data, in plans and in `status`. */
+
+import { quote } from '../../shell/quote.js';
+import { type Message, msg, suggest } from '../../text/index.js';
+import type { Loss, NamedSnapshot } from './verdict.js';
+
+export interface LostDatacenter {
+  readonly datacenter: string;
+  readonly loss: Loss;
+  /** The snapshot to restore; undefined if none was found. */
+  readonly newest: NamedSnapshot | undefined;
+}
+
+export function lossText({ datacenter, loss, newest }: LostDatacenter): Message {
+  const what =
+    loss === 'empty'
+      ? msg`${datacenter} has lost its data: none of its servers has any`
+      : msg`${datacenter} has lost its data: its servers have started a new, empty cluster`;
+  return newest === undefined ? what : msg`${what}. The newest snapshot is ${newest.name}`;
+}
+
+const restoring = ({ name }: NamedSnapshot) => suggest('snapshot-restore', quote(name));
+
+/** Returns the advice for servers that run, and accept the cluster's tokens. */
+export const restoreHint = (newest: NamedSnapshot | undefined): Message =>
+  newest === undefined
+    ? msg`If you have a snapshot, restore it${suggest('snapshot-list')}.`
+    : msg`Restore that snapshot to get the data back${restoring(newest)}.`;
+
+export function lossHint({ datacenter, loss, newest }: LostDatacenter): Message {
+  const start = suggest('start-empty', datacenter);
+  if (loss === 'restarted') return msg`${restoreHint(newest)} Otherwise, accept the empty cluster${start}.`;
+  const steps =
+    newest === undefined
+      ? msg`Start ${datacenter} without data${start}. ${restoreHint(newest)}`
+      : msg`Start ${datacenter} without data${start}, and then restore that snapshot${restoring(newest)}.`;
+  return msg`${steps} Use the same document and vault as before, so that existing tokens and certificates stay valid.`;
+}
