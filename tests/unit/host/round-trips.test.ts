@@ -5,6 +5,7 @@ import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
 import ssh2 from 'ssh2';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -17,11 +18,12 @@ import { newKeyPair } from '../../../src/main/range/state.js';
 import { sshSettings } from '../../../src/shared/topology/index.js';
 import type { Host } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';
+import { sayOpenFailed } from './denied-sshd.js';
 
 const PATIENTLY = { timeout: 10_000 };
 
 /** Connects to a server that opens sessions as slowly as a distant one. */
-async function distantHost(maxSessions = 10, more: Partial<Host> = {}, forwards = true) {
+async function distantHost(maxSessions = 10, more: Partial<Host> = {}, forwards: boolean | 'denied' = true) {
   const seen = { logins: [] as string[], commands: [] as string[], sessions: 0, forwards: 0 };
   const server = new ssh2.Server({ hostKeys: [newKeyPair().private] }, (client) => {
     client.on('error', () => undefined);
@@ -54,6 +56,11 @@ async function distantHost(maxSessions = 10, more: Partial<Host> = {}, forwards 
     });
     // Without a handler, ssh2 refuses forwarding as prohibited.
     if (!forwards) return;
+    if (forwards === 'denied') {
+      sayOpenFailed(client);
+      client.on('tcpip', (_accept, reject) => reject());
+      return;
+    }
     client.on('tcpip', (accept, reject, { destPort }) => {
       seen.forwards += 1;
       const socket = connect(destPort, '127.0.0.1', () => {
@@ -123,8 +130,8 @@ describe('a distant connection', () => {
 });
 
 describe('HTTP over SSH', () => {
-  async function agent() {
-    const { connection, seen } = await distantHost();
+  async function agent(forwards: true | 'denied' = true) {
+    const { connection, seen } = await distantHost(10, {}, forwards);
     const state = { requests: 0, drop: false };
     const server = createServer((request, response) => {
       state.requests += 1;
@@ -172,6 +179,17 @@ describe('HTTP over SSH', () => {
     state.drop = true;
     await expect(ask('PUT')).rejects.toMatchObject({ code: 'consul-api' });
     expect(state.requests).toBe(4);
+  });
+
+  it('uses curl or a relay if SELinux denies sshd the connection, and names SELinux where neither may be used', async () => {
+    const { connection, port, ask, state } = await agent('denied');
+    expect(await ask('PUT')).toBe('ok');
+    expect(await text(await connection.httpStream({ method: 'GET', port, path: '/' }))).toBe('ok');
+    expect(state.requests).toBe(2);
+    await expect(connection.forward('127.0.0.1', port, { relay: false })).rejects.toMatchObject({
+      code: 'forwarding-refused',
+      hint: { template: expect.stringContaining('SELinux') },
+    });
   });
 
   it('drops the idle connections of a peer that has stopped', async () => {

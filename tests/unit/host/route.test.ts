@@ -14,6 +14,7 @@ import { newKeyPair } from '../../../src/main/range/state.js';
 import { sshSettings } from '../../../src/shared/topology/index.js';
 import type { Host, SshSettings } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';
+import { sayOpenFailed } from './denied-sshd.js';
 
 const folder = temporaryFolder('route-');
 const servers: { close(): unknown }[] = [];
@@ -204,11 +205,11 @@ describe('a host that ~/.ssh/config knows', () => {
 
 describe('a host behind a jump host', () => {
   /** A jump host that never connects. @param answer response to a forwarding request; null: forwarding is disabled */
-  async function gate(answer: ((reject: () => void) => void) | null): Promise<string> {
+  async function gate(answer: ((reject: () => void, client: Connection) => void) | null): Promise<string> {
     const made = new ssh2.Server({ hostKeys: [hostKey] }, (client) => {
       client.on('error', () => undefined);
       client.on('authentication', (context) => context.accept());
-      if (answer !== null) client.on('tcpip', (_accept, reject) => answer(reject));
+      if (answer !== null) client.on('tcpip', (_accept, reject) => answer(reject, client));
     });
     servers.push(made);
     await new Promise<void>((resolve) => made.listen(0, '127.0.0.1', resolve));
@@ -232,6 +233,17 @@ describe('a host behind a jump host', () => {
     const config = await gate(() => asked.abort());
     await expect(pool(config, [], 60_000).connect(host('box'), asked.signal)).rejects.toMatchObject({
       code: 'cancelled',
+    });
+  });
+
+  it('names SELinux and the route if the jump host gives no reason', async () => {
+    const config = await gate((reject, client) => {
+      sayOpenFailed(client);
+      reject();
+    });
+    await expect(pool(config).connect(host('box'))).rejects.toMatchObject({
+      code: 'host-unreachable',
+      hint: { template: expect.stringMatching(/SELinux.*route/) },
     });
   });
 

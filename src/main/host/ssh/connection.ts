@@ -23,6 +23,7 @@ import type {
   HttpTarget,
   WriteOptions,
 } from '../types.js';
+import { channelError, isUnexplained } from './channel-errors.js';
 import type { SshClient } from './client.js';
 import { curlRequest } from './curl.js';
 import {
@@ -319,26 +320,7 @@ export class SshConnection implements HostConnection {
   ): Promise<Duplex> {
     const client = await this.current();
     return await new Promise((resolve, reject) => {
-      const fail = (error: unknown): void => {
-        const message = error instanceof Error ? error.message : String(error);
-        // Reasons of RFC 4254, section 5.1: 1 prohibited, 3 unknown channel type. sshd's text is only 'open failed'.
-        const reason = error instanceof Error && 'reason' in error ? error.reason : undefined;
-        const refused = reason === 1 || reason === 3;
-        reject(
-          new RaftyardError(
-            refused ? 'forwarding-refused' : 'connection-lost',
-            // SSH itself works: this is the error for an agent that is not running.
-            place !== undefined && message.endsWith('Connection refused')
-              ? msg`${place} refused the connection`
-              : msg`cannot open an SSH channel: ${message}`,
-            {
-              host: this.host.name,
-              retryable: !refused,
-              cause: error,
-            },
-          ),
-        );
-      };
+      const fail = (error: unknown): void => reject(channelError(this.host.name, error, place));
       try {
         const began = performance.now();
         open(client, (error, channel) => {
@@ -368,7 +350,13 @@ export class SshConnection implements HostConnection {
       );
     } catch (error) {
       if (!relay || !isForwardingRefused(error)) throw error;
-      return await openRelay(await this.current(), this.host.name, address, port);
+      return await openRelay(await this.current(), this.host.name, address, port).catch(
+        (failure: unknown) => {
+          // The relay's advice is to allow forwarding, which sshd already does.
+          const isDenied = error instanceof RaftyardError && isUnexplained(error.cause);
+          throw isDenied && isForwardingRefused(failure) ? error : failure;
+        },
+      );
     }
   }
 

@@ -5,6 +5,7 @@ import { type Message, msg } from '../../../shared/text/index.js';
 import type { Host } from '../../../shared/topology/types.js';
 import { pause } from '../../lib/wait.js';
 import type { HostConnection } from '../types.js';
+import { isUnexplained, UNEXPLAINED_HINT } from './channel-errors.js';
 import { destinationText } from './dial-errors.js';
 
 interface Limits {
@@ -23,6 +24,11 @@ function explain(error: unknown, via: string, target: Host): unknown {
     hint: text,
     cause: error,
   });
+  if (isUnexplained(error.cause))
+    return new RaftyardError('host-unreachable', msg`${place}: ${via} cannot connect, and gives no reason`, {
+      ...hint(UNEXPLAINED_HINT),
+      retryable: true,
+    });
   if (error.code === 'forwarding-refused')
     return new RaftyardError(
       'forwarding-refused',
