@@ -44,13 +44,20 @@ const STATE_SCRIPT = `PATH=$PATH:/usr/sbin:/sbin; export PATH
 pid=$(cat /var/run/docker.pid 2>/dev/null) && [ -d "/proc/$pid" ] || exit 3
 command -v iptables-save >/dev/null 2>&1 || exit 3
 tr '\\0' '\\n' < "/proc/$pid/cmdline" | grep -Eq '^--iptables=(false|0)$' && exit 3
-grep -Eq '"iptables"[[:space:]]*:[[:space:]]*false|"firewall-backend"[[:space:]]*:[[:space:]]*"nftables"' /etc/docker/daemon.json 2>/dev/null && exit 3
+grep -Eq '"iptables"[[:space:]]*:[[:space:]]*false' /etc/docker/daemon.json 2>/dev/null && exit 3
 case $1 in
   6) command -v ip6tables-save >/dev/null 2>&1 && ip6tables-save 2>/dev/null ;;
   *) iptables-save 2>/dev/null ;;
 esac
 exit 0
 `;
+
+/** Docker reports `nftables` or `nftables+firewalld`, whether a flag or its file has chosen that. Older engines have only iptables. */
+async function usesNftables(connection: HostConnection): Promise<boolean> {
+  const docker = await connection.docker();
+  const info = (await docker.info()) as { readonly FirewallBackend?: { readonly Driver?: string } | null };
+  return info.FirewallBackend?.Driver?.startsWith('nftables') === true;
+}
 
 /** Returns the output of `iptables-save`; null if Docker does not run or does not manage iptables. */
 async function savedRules(
@@ -59,7 +66,9 @@ async function savedRules(
   options: Abortable,
 ): Promise<string | null> {
   const result = await connection.script(STATE_SCRIPT, [family], { root: true, ...options });
-  return result.code === 0 ? result.stdout : null;
+  if (result.code !== 0) return null;
+  const lacksChains = family === '4' && !hasDockerChains(result.stdout);
+  return lacksChains && (await usesNftables(connection)) ? null : result.stdout;
 }
 
 /** Returns Docker's bridges and addresses, and a signature that changes if a bridged container is added, removed or restarted. */
