@@ -39,6 +39,7 @@ const TRANSIENT: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'api-reload-gap',
   'listen-loopback',
   'not-checked',
+  'resolver-loopback-name',
   'resolver-unwatched',
   'revision-older',
   'revision-unknown',

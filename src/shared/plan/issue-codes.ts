@@ -73,6 +73,7 @@ export type IssueCode =
   | 'dns-upstream-moved'
   | 'resolver-host-names'
   | 'resolver-kept'
+  | 'resolver-loopback-name'
   | 'resolver-unwatched'
   | 'resolver-servers-open'
   | 'resolver-short-names'

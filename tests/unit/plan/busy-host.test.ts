@@ -145,6 +145,34 @@ describe('the upstream servers', () => {
     expect(upstreams(planApply(topology, on(seen(topology), BUSY, parsed(lines))))).toEqual([[server]]);
   });
 
+  describe('on a host whose own name is on loopback', () => {
+    const NOTE = 'resolver-loopback-name';
+    const hosts = `hostname=Docker01
+loopback=127.0.0.1 localhost other.example.com # docker01.old
+loopback=127.0.1.1\tdocker01 docker01.$(id) docker01.example.com
+`;
+    const planWith = (lines: string, wanted = topology): Plan =>
+      planApply(wanted, on(seen(wanted), BUSY, parsed(lines)));
+
+    it('lead to a note, which does not change the plan’s ID', () => {
+      expect(parsed(hosts).surroundings?.loopbackNames).toEqual(['docker01', 'docker01.example.com']);
+      const plan = planWith(stub + hosts);
+      expect(said(plan, NOTE)).toContain(`--add-host docker01.example.com:${topology.hosts[0]?.advertise}`);
+      expect(said(plan, NOTE)).toContain('dns.localUpstream: false');
+      expect(plan.id).toBe(planWith(stub).id);
+    });
+
+    it('lead to no note if the resolver does not ask the stub, or only other names are on loopback', () => {
+      for (const plan of [
+        planWith(stub + hosts, document({ localUpstream: false })),
+        planWith(`resolv=nameserver 192.0.2.1\n${hosts}`),
+        planWith(`${stub}hostname=localhost.localdomain\nloopback=127.0.0.1 localhost`),
+        planWith(`${stub}hostname=docker01\nloopback=127.0.0.1 localhost`),
+      ])
+        expect(codes(plan)).not.toContain(NOTE);
+    });
+  });
+
   it('may be link-local with IPv4', () => {
     expect(parsed('resolv=nameserver 169.254.10.1\nresolv=nameserver fe80::1').resolvers).toEqual([
       '169.254.10.1',

@@ -40,7 +40,7 @@ import { sections } from '../../host/script-sections.js';
 import { sha256 } from '../../lib/sha256.js';
 import { inspectAll, readBusyWith } from '../../probes/container/busy.js';
 import { cutOffFromHost } from '../../probes/container/isolated.js';
-import { nameServersIn } from '../../probes/resolv-conf.js';
+import { nameServersIn, parseResolver } from '../../probes/resolv-conf.js';
 import type { CapabilityFacts, InspectedHost } from '../contract.js';
 import { FIND_ENGINE_CONFIG, PID_FILE } from './engine-config.js';
 import { onDnsPort, resolverImageFacts, resolversOn, usersOf } from './resolver-facts.js';
@@ -75,6 +75,8 @@ fi
 sed 's/[#;].*//' /etc/resolv.conf 2>/dev/null | grep -E '^(nameserver|search|domain)[[:space:]]' | section resolv
 sed 's/[#;].*//' ${UPLINK_FILE} 2>/dev/null | grep -E '^(nameserver|search)[[:space:]]' | section uplink
 grep '^hosts:' /etc/nsswitch.conf 2>/dev/null | section nss
+uname -n | section hostname
+grep -E '^[[:space:]]*(127[.]|::1)' /etc/hosts 2>/dev/null | head -n 200 | section loopback
 if have resolvectl; then resolvectl dns 2>/dev/null | section global; fi
 file ours "$1"
 [ -e "$2/engine.pending" ] && echo pending=yes
@@ -168,6 +170,19 @@ function stubFacts(all: Sections, bridge: readonly string[]) {
   };
 }
 
+/** Returns the host's own names that its /etc/hosts maps to loopback, with or without a domain. */
+function loopbackNames(all: Sections): string[] {
+  const firstLabel = (name: string): string => name.toLowerCase().replace(/\..*/, '');
+  const own = firstLabel(first(all, 'hostname'));
+  if (own === 'localhost') return [];
+  const names = parseResolver(all.get('loopback') ?? [])
+    .pinned.filter(({ address }) => isLoopback(address))
+    .map(({ name }) => name)
+    // A hint puts them into a command.
+    .filter((name) => /^\w[\w.-]{0,252}$/.test(name) && firstLabel(name) === own);
+  return [...new Set(names)];
+}
+
 /**
  * Returns the host's current resolvers and search domains. Omits ours and loopback; replaces the systemd-resolved stub by its upstream
  * servers.
@@ -225,6 +240,7 @@ export function parseDns(
     (all.get('unit-env') ?? []).some((line) => line.startsWith(DOCKER_OPTS_PATH)) &&
     (all.get('unit-exec') ?? []).some((line) => /\$\{?DOCKER_OPTS\}?/.test(line));
   const resolved = resolvedFacts(all, ours);
+  const onLoopback = loopbackNames(all);
   return {
     ...(bridge === undefined ? {} : { bridge }),
     subnets: engine.subnets,
@@ -237,6 +253,7 @@ export function parseDns(
     running: engine.running,
     surroundings: {
       ...stubFacts(all, ours),
+      ...(onLoopback.length > 0 && { loopbackNames: onLoopback }),
       ...(all.has('opt-in') && { exportOptedIn: true }),
       engineOutdated: all.has('outdated'),
       ...presentResolver(all),

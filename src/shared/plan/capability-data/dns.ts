@@ -59,6 +59,8 @@ interface Surroundings {
   readonly nameServers?: readonly string[];
   /** The DNS service on loopback forwards every name to the resolver, because of settings that are not Raftyard's. */
   readonly stubLoops?: boolean;
+  /** The host's own names that its /etc/hosts maps to loopback. */
+  readonly loopbackNames?: readonly string[];
   /** The engine's file was changed without a restart, so the engine still runs with our earlier settings. */
   readonly engineOutdated?: boolean;
   /** The exported DNS script found the host busy, and left Docker's settings alone. */

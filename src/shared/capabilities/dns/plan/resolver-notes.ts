@@ -7,12 +7,14 @@ import { companionPullIssues } from '../../../plan/host/companion.js';
 import type { NodeWork } from '../../../plan/host/work.js';
 import type { PlanIssue } from '../../../plan/types.js';
 import { isOpenable } from '../../../shell/firewall.js';
+import { commandLine } from '../../../shell/quote.js';
 import { withRestartWarning } from '../../../text/docker-restart.js';
 import { msg, nameList, suggest } from '../../../text/index.js';
-import { isIpAddress } from '../../../values/index.js';
+import { isIpAddress, isLoopback } from '../../../values/index.js';
 import type { RemovalOptions } from '../../contract/plan.js';
 import { resolverName } from '../desired/resolver.js';
 import { loadsArchive } from './resolver-steps.js';
+import { chooseUpstream } from './upstream.js';
 
 /** Returns the note for a resolver that stays although the document or the cluster is gone. */
 export const keptIssue = (
@@ -56,10 +58,35 @@ function hostNameIssues({ nodes }: Draft): readonly PlanIssue[] {
   ];
 }
 
+/** Returns the note for changing resolvers that ask a DNS service on their host, which answers the host's own name from /etc/hosts. */
+function loopbackNameIssues(draft: Draft): readonly PlanIssue[] {
+  const found = nodeWorkOf(draft).flatMap(({ node, facts, names }) => {
+    if (names?.need.resolver === undefined) return [];
+    const { upstream, source } = chooseUpstream(node.dns, facts);
+    if (source !== 'stub' || !upstream.some(isLoopback)) return [];
+    const own = facts.dns?.surroundings?.loopbackNames ?? [];
+    // The full name is the one that an upstream server most likely knows.
+    const name = own.find((one) => one.includes('.')) ?? own[0];
+    return name === undefined ? [] : [{ name, address: node.advertise }];
+  });
+  const [example] = found;
+  if (example === undefined) return [];
+  const option = commandLine(['--add-host', `${example.name}:${example.address}`]);
+  return [
+    {
+      severity: 'note',
+      code: 'resolver-loopback-name',
+      message: msg`A container that uses the resolver cannot reach its own host by name, because the host’s /etc/hosts maps that name to a loopback address: ${nameList(found.map(({ name }) => name))}`,
+      hint: msg`If a container needs that name, start it with an option such as \`${option}\`. To ask the upstream servers directly instead, set dns.localUpstream: false.`,
+    },
+  ];
+}
+
 /** Returns the notes and warnings about a cluster's resolvers. */
 export const resolverNotes = (draft: Draft): readonly PlanIssue[] => [
   ...startNotes(draft),
   ...hostNameIssues(draft),
+  ...loopbackNameIssues(draft),
 ];
 
 /** Returns the notes and warnings for the resolvers that a plan starts. */
