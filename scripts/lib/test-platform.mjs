@@ -11,6 +11,7 @@ const LINUX = [
   'cluster/host-snapshots',
   'cluster/recover',
   'cluster/restart-progress',
+  'cluster/stored-default',
   'cluster/stored-unfinished',
   'cluster/unit-dependents',
   'cluster/under-lock',

@@ -39,7 +39,15 @@ const current: Definitions = JSON.parse(SCHEMA_TEXT).$defs;
 
 it('has a record of each release', () => {
   expect(COMMITS).toEqual(
-    expect.arrayContaining(['d311c59', '192d44d6', 'd4b97d6e', 'a6a413de', '1836d1a4', '4c2b636b']),
+    expect.arrayContaining([
+      'd311c59',
+      '192d44d6',
+      'd4b97d6e',
+      'a6a413de',
+      '1836d1a4',
+      '4c2b636b',
+      '652b9840',
+    ]),
   );
 });
 

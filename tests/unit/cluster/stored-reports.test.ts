@@ -9,6 +9,7 @@ import { storedBy } from './stored-by.js';
 describe.each([
   ['1836d1a4', 'agent-stopped'],
   ['4c2b636b', 'resolver-down'],
+  ['652b9840', 'service-down'],
 ])('the doctor report of %s', (release, cause) => {
   const { folder, text, json } = storedBy(release);
   const REPORT = 'doctor-report.json';
