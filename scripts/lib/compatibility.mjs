@@ -18,6 +18,7 @@ export const STORIES = [
   ['export', 'Start a cluster with the scripts from `raftyard export`, and let Raftyard manage it'],
   ['restart', 'Restart Docker, reboot all hosts and recreate every server'],
   ['restart-dns', 'Run `restart --all` on a secured cluster that serves DNS to containers'],
+  ['reinstall', 'Replace the resolver’s watchdog with `apply`, and with the exported script'],
   ['metrics', 'Check that Consul reports every metric that Raftyard’s alerts and charts use'],
   ['large-requests', 'Import KV data and restore a snapshot, each larger than 512 KiB'],
   ['upgrade', 'Upgrade Consul without losing an acknowledged write', { second: true }],

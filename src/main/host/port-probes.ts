@@ -5,6 +5,15 @@ import type { HostConnection } from './types.js';
 export const PROBE_MS = 60_000;
 
 /**
+ * Copies its input in one write, which makes one datagram. With `obs` instead, the dd of uutils before 0.10.0 corrupts what follows a short
+ * read (uutils/coreutils#13458).
+ */
+export const ONE_DATAGRAM = 'dd bs=1400 iflag=fullblock';
+
+/** A condition: the host's dd knows that option, which old versions of BusyBox do not. */
+export const HAS_ONE_DATAGRAM = `${ONE_DATAGRAM} </dev/null >/dev/null 2>&1`;
+
+/**
  * Probes ports in parallel. $1 the UDP packet for printf, then each port as `tcp/ADDRESS/PORT` or `udp/ADDRESS/PORT`. Prints those that
  * answer within three seconds and then `tested`, or `untested` if the host lacks the means. Any UDP answer comes from an agent; agents
  * silently drop packets that are not a valid ping of their pool. A port followed by `=PACKET` gets that packet instead.
@@ -15,6 +24,7 @@ export const PROBE_MS = 60_000;
 export const PORT_PROBES = `
 unset BASH_ENV ENV
 for program in bash dd sleep; do command -v "$program" >/dev/null 2>&1 || { echo untested; exit 0; }; done
+${HAS_ONE_DATAGRAM} || { echo untested; exit 0; }
 LC_ALL=C exec bash --norc -c 'exec 2>/dev/null
 (exec 3<>/dev/udp/127.0.0.1/8301) || { echo untested; exit 0; }
 probes=
@@ -22,7 +32,7 @@ for port; do
   (
     exec 3<>"/dev/\${port%=*}" || exit
     case $port in *=*) packet=\${port#*=} ;; *) packet=$0 ;; esac
-    case $port in udp/*) printf "$packet" | dd obs=1400 >&3; read -r -d "" -n 1 -t 3 <&3 || exit ;; esac
+    case $port in udp/*) printf "$packet" | ${ONE_DATAGRAM} >&3; read -r -d "" -n 1 -t 3 <&3 || exit ;; esac
     printf "%s\\n" "$port"
   ) &
   probes="$probes $!"

@@ -4,7 +4,7 @@ import { maskControls } from '../../shared/clean.js';
 import type { Outcome, Probe } from '../../shared/doctor/paths/evidence.js';
 import { groupBy } from '../../shared/group-by.js';
 import { SEARCH_PATH } from '../../shared/shell/quote.js';
-import { octal } from '../host/port-probes.js';
+import { HAS_ONE_DATAGRAM, ONE_DATAGRAM, octal } from '../host/port-probes.js';
 import type { RunScript } from './unprompted.js';
 
 /**
@@ -15,6 +15,7 @@ import type { RunScript } from './unprompted.js';
 const SCRIPT = `${SEARCH_PATH}
 unset BASH_ENV ENV
 for program in bash dd od sleep timeout; do command -v "$program" >/dev/null 2>&1 || exit 0; done
+${HAS_ONE_DATAGRAM} || exit 0
 seconds=$1; shift; set -f
 for group; do
   set -- $group
@@ -26,7 +27,7 @@ for probe; do
   (
     exec 3<>"/dev/\${probe%=*}" || exit
     case $probe in tcp/*) echo "open $number"; exit ;; esac
-    printf "\${probe#*=}" | dd obs=1400 >&3 2>/dev/null
+    printf "\${probe#*=}" | ${ONE_DATAGRAM} >&3 2>/dev/null
     echo reply $number $(timeout $seconds dd bs=4096 count=1 <&3 2>/dev/null | od -An -v -tx1; echo "exit \${PIPESTATUS[0]}")
   ) &
   case $probe in tcp/*) dialing="$dialing $!" ;; *) asking="$asking $!" ;; esac

@@ -14,7 +14,7 @@ const HOST_KEYS = [
 ];
 
 /** Does what `loginctl enable-linger` does. Otherwise each login after a pause starts root's service manager again. */
-const LINGER = 'install -D -m 0644 /dev/null /var/lib/systemd/linger/root';
+const LINGER = 'mkdir -p /var/lib/systemd/linger && touch /var/lib/systemd/linger/root';
 
 /**
  * Gives a host one processor, like a small virtual machine: its many short programs then need about a quarter less processor time. Hosts

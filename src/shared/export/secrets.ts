@@ -11,6 +11,7 @@ import {
 import { refuseIgnoredWal } from '../desired/log-store.js';
 import { flushSecrets, KEY_LENGTHS, testSecret } from '../desired/script-secrets.js';
 import { commandLine, quote } from '../shell/quote.js';
+import { replaceFile } from '../shell/write-file.js';
 import type { SecurePart } from '../topology/index.js';
 import type { ExportInput } from './nodes.js';
 import { KEY_FILE, SECRETS_FOLDER, TLS_FOLDER } from './secret-names.js';
@@ -72,7 +73,6 @@ export function keyCommands(node: DesiredNode): string[] {
     after === undefined
       ? `printf '%s\\n' ${quote(before)}`
       : `printf '%s%s%s\\n' ${quote(before)} "$key" ${quote(after)}`;
-  const [write = '', place = ''] = put('/dev/stdin', secret.path);
   const create = [
     ...(after === undefined
       ? []
@@ -80,8 +80,7 @@ export function keyCommands(node: DesiredNode): string[] {
           `key=$(cat ${KEY_FILE})`,
           `case \${#key} in ${KEY_LENGTHS}) ;; *) echo '${KEY_FILE} does not contain a valid key' >&2; exit 1 ;; esac`,
         ]),
-    `${text} | ${write}`,
-    place,
+    ...replaceFile(text, secret.path, 0o444),
   ];
   return [
     commandLine(['install', '-d', '-m', '0700', secret.root]),

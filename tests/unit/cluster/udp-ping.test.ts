@@ -37,6 +37,12 @@ describe.runIf(process.platform === 'linux')('the port probes', () => {
     });
   });
 
+  it('reports no silence if dd cannot collect a datagram', async () => {
+    const bin = temporaryFolder('raftyard-bin-');
+    writeFileSync(join(bin, 'dd'), '#!/bin/sh\nexit 1\n', { mode: 0o755 });
+    expect((await probe(true, { PATH: `${bin}:${process.env['PATH']}` })).stdout).toBe('untested\n');
+  });
+
   it('reports silence', async () => {
     expect((await probe(false)).stdout).toBe('tested\n');
   });

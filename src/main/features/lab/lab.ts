@@ -67,7 +67,8 @@ export class Lab {
       );
     const asset = (name: string): Promise<string> => readFile(assetPath('lab', name), 'utf8');
     const command = `${await asset('reset.sh')}
-printf %s ${quote(await asset('slow-proxy'))} | install /dev/stdin /usr/local/bin/slow-proxy
+printf %s ${quote(await asset('slow-proxy'))} >/usr/local/bin/slow-proxy
+chmod 755 /usr/local/bin/slow-proxy
 ${topology.firewall === 'leave' ? '' : 'systemctl enable --now firewalld'}`;
     await Promise.all(plain.hosts.map(({ name }) => this.#must({ host: name, command }, signal)));
     await forgetTwin(topology.id);

@@ -100,7 +100,8 @@ function readme(input: ExportInput, forwards: boolean): string {
     'Import the file in `grafana/dashboards`, or provision it and restart Grafana. The data source expects Prometheus on the same machine. 可以直接导入仪表板文件，也可以按下面的方式预置后重启 Grafana；数据源默认连接同一台机器上的 Prometheus。',
     shellBlock([
       'cp -r grafana/provisioning /etc/grafana/',
-      `install -D -m 0644 -t ${DASHBOARD_FOLDER} grafana/dashboards/*.json`,
+      `mkdir -p ${DASHBOARD_FOLDER}`,
+      `install -m 0644 -t ${DASHBOARD_FOLDER} grafana/dashboards/*.json`,
     ]),
   ]);
 }

@@ -1,6 +1,7 @@
 /** The step that writes a capability's file, such as a systemd unit. */
+
 import type { DesiredFile } from '../../desired/types.js';
-import { commandLine } from '../../shell/quote.js';
+import { makeParent, shownWrite } from '../../shell/write-file.js';
 import { msg } from '../../text/index.js';
 import type { Lane } from '../builder.js';
 import type { ReachableFacts } from '../facts.js';
@@ -14,9 +15,7 @@ export function addFileStep(lane: Lane, facts: ReachableFacts, { path, mode, con
       before: digestAt(facts, path) === undefined ? msg`absent` : msg`an earlier version`,
       after: msg`${path}, mode ${mode.toString(8)}`,
       needsRoot: true,
-      commands: [
-        `install -D -m ${mode.toString(8)} /dev/stdin ${commandLine([path])}   # content: see the file`,
-      ],
+      commands: [makeParent(path), `${shownWrite(path, mode)}   # content: see the file`],
       undo: msg`destroy removes it`,
     },
   );

@@ -2,6 +2,7 @@ import { statePath } from '../../desired/paths.js';
 import type { DesiredFile, DesiredNode } from '../../desired/types.js';
 import { digestOf, sha256Hex } from '../../digest.js';
 import { commandLine } from '../../shell/quote.js';
+import { makeParent, shownWrite } from '../../shell/write-file.js';
 import { msg } from '../../text/index.js';
 import type { SecurePart } from '../../topology/index.js';
 import type { Lane } from '../builder.js';
@@ -228,9 +229,7 @@ export function addFiles(lane: Lane, input: HostInput): void {
         after: msg`${file.path}, mode ${octal(file.mode)}`,
         risk: state === 'edited' ? 'medium' : 'low',
         needsRoot: true,
-        commands: [
-          `install -D -m ${octal(file.mode)} /dev/stdin ${commandLine([file.path])}   # content: see the file`,
-        ],
+        commands: [makeParent(file.path), `${shownWrite(file.path, file.mode)}   # content: see the file`],
         undo: msg`destroy removes it`,
       },
     );

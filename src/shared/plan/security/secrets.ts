@@ -14,6 +14,7 @@ import { TRUSTED } from '../../desired/next-ca.js';
 import { FORMER_CA } from '../../desired/tls.js';
 import { sha256Hex } from '../../digest.js';
 import { commandLine } from '../../shell/quote.js';
+import { shownWrite } from '../../shell/write-file.js';
 import { type Message, msg, suggest } from '../../text/index.js';
 import { isSecured, SECURE_PARTS, type SecurePart } from '../../topology/index.js';
 import type { Topology } from '../../topology/types.js';
@@ -360,7 +361,7 @@ export function addSecretFile(
       commands: [
         commandLine(['install', '-d', '-m', '700', secret.root]),
         commandLine(['install', '-d', '-m', '755', directory]),
-        `install -m ${secret.mode.toString(8)} /dev/stdin ${commandLine([path])}   # contains secrets for ${lane.node.clusterName}`,
+        `${shownWrite(path, secret.mode)}   # contains secrets for ${lane.node.clusterName}`,
       ],
       undo: msg`destroy removes it`,
       ...(more.needs === undefined ? {} : { needs: more.needs }),

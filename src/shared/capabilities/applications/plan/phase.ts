@@ -8,7 +8,7 @@ import { type Draft, nodeWorkOf } from '../../../plan/draft.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import { isHandedOver } from '../../../plan/security/exposure.js';
 import { tokensSeen } from '../../../plan/security/seen.js';
-import { commandLine } from '../../../shell/quote.js';
+import { makeParent, shownWrite } from '../../../shell/write-file.js';
 import { type Message, msg, suggest } from '../../../text/index.js';
 import { type AclRule, formatRule, parseRules } from '../../../topology/acl-rules.js';
 import type { Application } from '../../../topology/applications.js';
@@ -86,7 +86,7 @@ function addEnvFile(lane: Lane, draft: Draft, facts: ReachableFacts, application
   const path = envPath(topology.workdir, name);
   const readers =
     group === undefined ? msg`only root can read it` : msg`root and the group ${group} can read it`;
-  const install = group === undefined ? ['-m', '600'] : ['-m', '640', '-g', group];
+  const write = shownWrite(path, group === undefined ? 0o600 : 0o640, group);
   lane.add(
     { kind: 'application-env', path, template, ...(gid === undefined ? {} : { gid }) },
     {
@@ -99,9 +99,7 @@ function addEnvFile(lane: Lane, draft: Draft, facts: ReachableFacts, application
         ? {}
         : { note: msg`Containers read it only when they are created.` }),
       needsRoot: true,
-      commands: [
-        `${commandLine(['install', '-D', ...install, '/dev/stdin', path])}   # sent over SSH, not as an argument`,
-      ],
+      commands: [makeParent(path), `${write}   # sent over SSH, not as an argument`],
       undo: msg`destroy removes it`,
       needs: writes.map(({ id }) => id),
     },

@@ -8,6 +8,7 @@ import type { ExportedFile } from '../../../export/types.js';
 import { openCommands } from '../../../shell/firewall.js';
 import { insertShown } from '../../../shell/packet-filter.js';
 import { commandLine } from '../../../shell/quote.js';
+import { makeParent } from '../../../shell/write-file.js';
 import { movedApi } from '../../../topology/listen.js';
 import type { Topology } from '../../../topology/types.js';
 import type { SetupPart } from '../../contract/export.js';
@@ -62,9 +63,10 @@ export function containerApiSection(node: DesiredNode): string[] {
     'Before you start the agent, install the rule that drops connections from other machines. Run as root in this directory:',
     '启动 agent 之前，请先安装拦截其他机器连接的规则。以 root 身份在本目录中执行：',
     shellBlock([
-      ...guardFilesOf(node).map(({ path, mode }) =>
-        commandLine(['install', '-D', '-m', mode.toString(8), baseName(path), path]),
-      ),
+      ...guardFilesOf(node).flatMap(({ path, mode }) => [
+        makeParent(path),
+        commandLine(['install', '-m', mode.toString(8), baseName(path), path]),
+      ]),
       commandLine(['systemctl', 'enable', '--now', guardLayout(clusterId, workdir).unit]),
     ]),
     AT_RELOAD,

@@ -1,7 +1,9 @@
 /** POSIX shell code that installs, pauses and removes the resolver's watchdog. It runs as root, with `set -e`, and can be repeated. */
+
 import { parent } from '../../../desired/paths.js';
 import type { DesiredFile } from '../../../desired/types.js';
 import { quote } from '../../../shell/quote.js';
+import { preparedPath, replaceFile } from '../../../shell/write-file.js';
 import { resolverName, resolverPaths } from './resolver.js';
 
 /** Longer than a replacement of the resolver takes. A killed run leaves the watchdog paused for at most this long. */
@@ -56,10 +58,7 @@ function stop(clusterId: string): string {
 export const installWatchdog = (clusterId: string, files: readonly DesiredFile[]): string =>
   [
     stop(clusterId),
-    ...files.map(
-      ({ path, mode, content }) =>
-        `printf %s ${quote(content)} | install -m ${mode.toString(8)} /dev/stdin ${path}`,
-    ),
+    ...files.flatMap(({ path, mode, content }) => replaceFile(`printf %s ${quote(content)}`, path, mode)),
     `systemctl enable -q --now ${watchdogPaths(clusterId).unit}`,
     `sync ${files.map(({ path }) => path).join(' ')}`,
   ].join('\n');
@@ -69,5 +68,5 @@ export function removeWatchdog(clusterId: string): string {
   return `${stop(clusterId)}
 if [ -L ${link} ]; then rm ${link}; rmdir ${parent(link)} 2>/dev/null || true; fi
 if [ -e ${service} ]; then rm ${service}; systemctl daemon-reload; fi
-rm -f ${script} ${pause} ${lock}`;
+rm -f ${script} ${preparedPath(script)} ${preparedPath(service)} ${pause} ${lock}`;
 }

@@ -8,6 +8,7 @@ import { addImageStep } from '../../../plan/host/image.js';
 import type { PlanOptions } from '../../../plan/options.js';
 import type { Step } from '../../../plan/types.js';
 import { commandLine } from '../../../shell/quote.js';
+import { makeParent, shownWrite } from '../../../shell/write-file.js';
 import { type Message, msg } from '../../../text/index.js';
 import { resolverName, resolverPaths } from '../desired/resolver.js';
 import { watchdogRemovalCommands } from './watchdog.js';
@@ -48,7 +49,7 @@ export function addResolver(
       archive: loadsArchive(options),
       proven: paths.proven,
     });
-  const write = `install -D -m 644 /dev/stdin ${commandLine([paths.corefile])} <<'END'\n${corefile}END`;
+  const write = `${makeParent(paths.corefile)}\n${shownWrite(paths.corefile, 0o644)} <<'END'\n${corefile}END`;
   const start = commandLine(companionRunCommand(container));
   lane.add(
     { kind: 'resolver-run', container, corefile, cause },

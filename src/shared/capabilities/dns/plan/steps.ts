@@ -9,6 +9,7 @@ import type { CapabilityState } from '../../../plan/host/steps.js';
 import type { NodeWork } from '../../../plan/host/work.js';
 import { isOpenable, opening, ruleTarget } from '../../../shell/firewall.js';
 import { commandLine } from '../../../shell/quote.js';
+import { makeParent, shownWrite } from '../../../shell/write-file.js';
 import { msg, rulesIn } from '../../../text/index.js';
 import { defined } from '../../../values/defined.js';
 import type { RemovalOptions } from '../../contract/plan.js';
@@ -70,10 +71,7 @@ export function addResolved(
       before: msg`systemd-resolved sends all queries to other servers`,
       after: msg`${content.split('\n').slice(1).join('\n').trim()}`,
       needsRoot: true,
-      commands: [
-        `install -D -m 644 /dev/stdin ${commandLine([path])}   # content: see above`,
-        RESOLVED_RESTART,
-      ],
+      commands: [makeParent(path), `${shownWrite(path, 0o644)}   # content: see above`, RESOLVED_RESTART],
       undo: msg`destroy removes it`,
       needs,
     },

@@ -14,6 +14,7 @@ import { fileAt } from '../../../plan/host/files.js';
 import { addImageStep } from '../../../plan/host/image.js';
 import type { NodeWork } from '../../../plan/host/work.js';
 import { commandLine } from '../../../shell/quote.js';
+import { makeParent, shownWrite } from '../../../shell/write-file.js';
 import { type Message, msg } from '../../../text/index.js';
 import type { Topology } from '../../../topology/types.js';
 import { registrarContainer, settingsTemplate } from '../desired/container.js';
@@ -99,7 +100,6 @@ function addSettings(
   if (template === undefined) return;
   const { root, settings: path } = registrarPaths(node.workdir);
   const mode = SETTINGS_MODE;
-  const install = `install -D -m 600 /dev/stdin ${commandLine([path])}`;
   lane.add(
     secure.acl
       ? { kind: 'secret-file', path, mode, root, template }
@@ -110,7 +110,8 @@ function addSettings(
       after: msg`${path}, mode ${'600'}`,
       needsRoot: true,
       commands: [
-        `${install}   # ${secure.acl ? 'sent over SSH, not as an argument' : 'content: see the file'}`,
+        makeParent(path),
+        `${shownWrite(path, mode)}   # ${secure.acl ? 'sent over SSH, not as an argument' : 'content: see the file'}`,
       ],
       undo: msg`destroy removes it`,
       needs,
@@ -147,7 +148,7 @@ function addRun(lane: Lane, topology: Topology, need: Need, needs: readonly stri
         ...(allowed === undefined
           ? []
           : ['consul services deregister -id …   # each registrar service whose name is not allowed']),
-        `install -D -m 644 /dev/stdin ${commandLine([registrarPaths(node.workdir).program])}   # SHA-256 ${program}`,
+        `${shownWrite(registrarPaths(node.workdir).program, 0o644)}   # SHA-256 ${program}`,
         commandLine(companionRunCommand(container)),
       ],
       undo: msg`destroy removes it, as does applying without registerContainers`,
