@@ -11,6 +11,19 @@ export const FILES_LABEL = 'raftyard.files';
 /** Name of the volume from which a container's data was copied, on containers that started on such a copy. */
 export const COPIED_FROM_LABEL = 'raftyard.copied-from';
 
+/**
+ * Returns whether a named volume belongs to a cluster. Docker creates a missing volume without labels, so the
+ * name decides if there is no label.
+ */
+export function isOwnVolume(
+  clusterId: string,
+  name: string,
+  labels: Readonly<Record<string, string>> | null | undefined,
+): boolean {
+  const owner = labels?.[CLUSTER_LABEL];
+  return owner === undefined ? name.startsWith(`raftyard-${clusterId.slice(0, 8)}-`) : owner === clusterId;
+}
+
 /** Returns the name of a container while its replacement is being started. */
 export function backupContainerName(name: string): string {
   return `${name}-before`;

@@ -186,6 +186,7 @@ export type Unread = {
     | 'nodes'
     | 'autopilot'
     | 'raft'
+    | 'secondLeader'
     | 'tokens']?: Gap;
 };
 

@@ -22,7 +22,7 @@ import { rollOutOf } from './security/stages.js';
  */
 export function draftOf(topology: Topology, observed: Facts, options: PlanOptions = {}): Draft {
   const placed = placedHosts(topology);
-  const facts = withoutReturnedAgents(topology.id, observed, placed);
+  const facts = withoutReturnedAgents(topology, observed, placed);
   const desired = withJoiningServers(desiredOn(topology, facts), facts).map((node) =>
     withAcceptedScripts(node, facts),
   );

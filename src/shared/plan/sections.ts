@@ -58,6 +58,7 @@ const BEGINS: Partial<Record<StepKind, Phase>> = {
   'volume-remove': 'remove',
   'raft-copy': 'recover',
   'raft-peers': 'recover',
+  'lost-marks-remove': 'recover',
   keyring: 'gossip',
   'keyring-repair': 'gossip',
   'keyring-reset': 'gossip',

@@ -91,7 +91,7 @@ function serverOn(topology: Topology, found: ReachableFacts): Omit<FoundServer, 
 
 /** Returns the servers that have data on the reachable hosts, in the order of the document's hosts. */
 export function serversOn(topology: Topology, facts: Facts): readonly FoundServer[] {
-  const returned = new Set(returnedServers(topology.id, facts).map((one) => one.facts.host));
+  const returned = new Set(returnedServers(topology, facts).map((one) => one.facts.host));
   return topology.hosts.flatMap(({ name }) => {
     const found = facts[name];
     const server = found?.reachable === true ? serverOn(topology, found) : undefined;

@@ -86,6 +86,7 @@ const TABLE: { readonly [Kind in StepKind]: Row } = {
   'raft-copy':         ['host',      'none',     'keeps',   'no',      'no',      null, []],
   'raft-peers-remove': ['host',      'none',     'keeps',   'confirm', 'no',      1,    []],
   'raft-peers':        ['host',      'none',     'deletes', 'confirm', 'no',      1,    []],
+  'lost-marks-remove': ['host',      'none',     'keeps',   'confirm', 'no',      1,    []],
   autopilot:           ['host',      'none',     'keeps',   'no',      'no',      3,    []],
   'engine-resume':     ['host',      'none',     'keeps',   'no',      'no',      3,    []],
   'engine-dns':        ['host',      'engine',   'keeps',   'confirm', 'no',      3,    []],

@@ -221,7 +221,15 @@ export type StepAction =
     }
   | { readonly kind: 'container-start'; readonly name: string; readonly id: string }
   /** Stops a server of a datacenter that has lost its quorum, and turns its restart policy off. */
-  | { readonly kind: 'container-stop'; readonly name: string; readonly id: string }
+  | {
+      readonly kind: 'container-stop';
+      readonly name: string;
+      readonly id: string;
+      /** It answered when the plan was made, so it must show again that it has no leader. */
+      readonly answered?: true;
+    }
+  /** Writes a host's state without the marks of servers that were declared lost. */
+  | { readonly kind: 'lost-marks-remove'; readonly statePath: string; readonly state: RecordedState }
   | { readonly kind: 'restart-policy'; readonly name: string; readonly id: string; readonly policy: string }
   /** Copies the Raft data of a stopped server to the directory `copy`, beside `raft`. */
   | {

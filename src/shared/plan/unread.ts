@@ -18,6 +18,7 @@ const SUBJECTS: Readonly<Record<keyof Unread, Message>> = {
   nodes: msg`the node IDs in the catalog`,
   autopilot: msg`the autopilot settings`,
   raft: msg`the Raft configuration`,
+  secondLeader: msg`whether the server also follows a returned leader`,
   tokens: msg`the ACL tokens and policies`,
 };
 

@@ -1,4 +1,6 @@
 /** Services in the document: registration by file and reload, watching, changing and removal. Script checks need consent. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { openCluster } from '../../../src/main/engine/access/index.js';
 import { type ClusterSecrets, withReadToken } from '../../../src/main/engine/index.js';
@@ -7,8 +9,10 @@ import { watchCluster } from '../../../src/main/features/watch/index.js';
 import { setMaintenance } from '../../../src/main/operations/maintenance/mode.js';
 import { MANAGEMENT_TOKEN } from '../../../src/shared/desired/index.js';
 import type { LiveEvent, LookupResult } from '../../../src/shared/live/index.js';
+import { workPrefix } from '../../../src/shared/plan/lock-paths.js';
 import { NOT_SECURED, readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Service, ServiceCheck, Topology } from '../../../src/shared/topology/types.js';
+import { temporaryFolder } from '../../temporary.js';
 import { STOP_WEB, startWeb } from '../names.js';
 import { asking, changesLeft as changesWith, kinds, secretsFor } from '../secured.js';
 import { afterEarlierSteps } from '../steps.js';
@@ -21,6 +25,7 @@ import {
   firstNodes,
   newContext,
   planFor,
+  raftyard,
   rangeDocument,
   rootScript,
   serverAndClient,
@@ -120,6 +125,46 @@ describe('a service with an http check', () => {
       },
     ]);
     await until('it passes', 30_000, async () => (await statusOf(topology)).problems.length === 0);
+  });
+
+  it('keeps a user’s volume on the server’s host, whichever host’s record names it', async ({
+    onTestFinished,
+  }) => {
+    const file = join(temporaryFolder('raftyard-claims-'), 'shop.raftyard');
+    writeFileSync(file, serialiseTopology(withServices(plain, [WEB])));
+    const path = `${workPrefix(plain.id)}forged.open`;
+    const record = JSON.stringify({
+      version: 1,
+      operation: 'recovery',
+      who: 'ann@laptop',
+      at: new Date().toISOString(),
+      hosts: ['docker01', 'docker02'],
+      arguments: ['--yes'],
+      values: { recoveries: [], volumes: [{ host: 'docker01', name: 'orders-db' }] },
+    });
+    const output = async (command: string, ...options: string[]) => {
+      const { stdout, stderr } = await raftyard(command, file, ...options);
+      return stdout + stderr;
+    };
+    await rootScript(plain, 'docker01', 'docker volume create orders-db');
+    onTestFinished(async () => void (await rootScript(plain, 'docker01', 'docker volume rm -f orders-db')));
+
+    await rootScript(plain, 'docker02', `echo '${record}' > ${path}`);
+    const status = await output('status');
+    expect(status).toContain('docker02 has a record of an unfinished change that no server’s host confirms');
+    expect(status).not.toMatch(/--yes|raftyard recover/);
+    expect(await output('recover', '--yes')).toContain('nothing to recover');
+    expect((await raftyard('abandon', file, '--yes')).code).toBe(0);
+
+    await rootScript(plain, 'docker01', `echo '${record}' > ${path}`);
+    expect(await output('status')).toContain('arguments that Raftyard does not write');
+    expect(await output('recover', '--yes')).toContain(
+      'orders-db on docker01 does not belong to this cluster',
+    );
+
+    expect(await rootScript(plain, 'docker01', 'docker volume ls -q')).toContain('orders-db');
+    for (const host of ['docker01', 'docker02'])
+      expect(await rootScript(plain, host, 'ls /var/lib')).not.toContain('forged.open');
   });
 
   it('turns critical when its server stops, in status and in the live view, and comes back', async () => {

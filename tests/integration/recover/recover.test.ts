@@ -313,6 +313,48 @@ more.it(
   400_000,
 );
 
+more.it(
+  'continues with the returned servers once the survivor of a recovery has lost its data',
+  async () => {
+    const life = new ClusterLife(await rangeDocument(ALL));
+    const command = (code: number, name: string, ...options: string[]) =>
+      run(code, name, life.file, ...options, ...life.unlock);
+    const onLost = (script: string) =>
+      Promise.all(
+        LOST.map((name) =>
+          rootScript(life.plain, name, script.replaceAll('NAME', `consul${name.slice(-2)}`)),
+        ),
+      );
+    await bareHosts(life.plain);
+    await life.apply();
+    await life.putValue();
+    await onLost('docker update --restart=no NAME && docker kill NAME');
+    await until('the quorum is lost', 60_000, async () =>
+      /lost quorum|no leader/.test(await command(1, 'status')),
+    );
+    await command(0, 'recover', '--yes', '--no-snapshot', '--gone', 'node2', 'node3');
+
+    await rootScript(life.plain, 'docker01', 'docker rm -f consul01');
+    await onLost('docker update --restart=always NAME && docker start NAME');
+    await until('they have a leader', 90_000, async () =>
+      (await onLost('docker logs --since "$(docker inspect -f {{.State.StartedAt}} NAME)" NAME 2>&1')).some(
+        (log) => log.includes('cluster leadership acquired'),
+      ),
+    );
+    expect(await command(1, 'status')).toContain('raftyard recover');
+    expect(await command(1, 'apply', '--yes')).toContain('raftyard recover');
+    const refusal = await command(1, 'recover', '--yes');
+    expect(refusal).toContain('it is unknown whether node1 still has any');
+    await rootScript(life.plain, 'docker01', /docker volume rm \S+/.exec(refusal)?.[0] ?? 'false');
+
+    expect(await command(0, 'recover', '--yes')).toContain('continues with the old data of node2');
+    await life.apply();
+    await life.valueKept();
+    await life.nothingLeft();
+  },
+  600_000,
+);
+
 more.describe('five servers, of which three are gone', () => {
   beforeEach(afterEarlierSteps);
   const name = `${range.name}-five`;

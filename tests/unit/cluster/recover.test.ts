@@ -21,7 +21,7 @@ import { temporaryFolder } from '../../temporary.js';
 const list = '[{"id":"00000000-0000-4000-8000-000000000001","address":"10.0.0.1:8300","non_voter":false}]';
 
 /** A host whose shell is this computer's, with a container whose data is in `source`. */
-function contextOf(source: string, { running = false, leader = '', path = '' } = {}) {
+function contextOf(source: string, { running = false, leader = '', path = '', status = 200 } = {}) {
   const did: string[] = [];
   const state = { running };
   const run = new AbortController();
@@ -41,7 +41,7 @@ function contextOf(source: string, { running = false, leader = '', path = '' } =
           stop: async () => did.push('stop'),
         }),
       }),
-      http: async () => ({ status: 200, headers: {}, body: JSON.stringify(leader) }),
+      http: async () => ({ status, headers: {}, body: JSON.stringify(leader) }),
       script: (text: string, args: readonly string[], { signal }: ExecOptions) =>
         new Promise((resolve, reject) => {
           const env = { PATH: `${path}:${process.env['PATH']}` };
@@ -190,5 +190,23 @@ describe('a server without quorum', () => {
     };
     expect(await stop('')).toEqual(['done', ['restart=no', 'stop']]);
     expect(await stop('10.0.0.2:8300')).toEqual([expect.stringContaining('has a leader again'), []]);
+  });
+});
+
+describe('a running server that fails the last check for a leader', () => {
+  const stop = { kind: 'container-stop', name: 'consul01', id: 'c1' } as const;
+
+  it('keeps running if it answered in the plan', async () => {
+    const { context, did } = contextOf('/data', { running: true, status: 500 });
+    await expect(stopServer({ ...stop, answered: true }, context)).rejects.toThrow(
+      /cannot check whether consul01 has a leader again/,
+    );
+    expect(did).toEqual([]);
+  });
+
+  it('is stopped if it did not, so that a broken agent cannot prevent the recovery', async () => {
+    const { context, did } = contextOf('/data', { running: true, status: 500 });
+    expect(await stopServer(stop, context)).toBe('done');
+    expect(did).toEqual(['restart=no', 'stop']);
   });
 });

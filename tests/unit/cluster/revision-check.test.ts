@@ -14,7 +14,7 @@ import { serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';
 import { bareFacts } from '../plan/fixture.js';
-import { deployed, servers, withUnreachable } from '../plan/six-hosts.js';
+import { deployed, servers, withNodes, withUnreachable } from '../plan/six-hosts.js';
 
 const topology = servers(1);
 const at = '2026-01-02T03:04:05.000Z';
@@ -83,6 +83,27 @@ describe('a document from before another computer rebuilt the cluster', () => {
       code: 'revision-unknown',
     });
   });
+});
+
+it('takes no revision from a host without a server', async () => {
+  const lineage = lineageOf(topology);
+  const revision = revisionOf({ ...topology, raftMultiplier: 4 }, lineage, 99);
+  const facts = deployed(topology);
+  const [server, spare] = [facts['docker01'], facts['docker02']];
+  if (!server?.reachable || !spare?.reachable) throw new Error('the hosts have no facts');
+  const docker01 = { ...server, workdir: { ...server.workdir, lineage } };
+  const docker02 = { ...spare, workdir: { ...server.workdir, lineage, revision } };
+  const { plan } = await check({ ...facts, docker01, docker02 }, lineage, { onHosts: revision });
+  expect(plan.issues.map(({ code }) => code)).not.toContain('revision-unseen');
+
+  const withClient = withNodes(servers(2), (nodes) =>
+    nodes.map((node) => (node.host === 'docker02' ? { ...node, role: 'client' } : node)),
+  );
+  const matching = revisionOf(withClient, lineage, 99);
+  const records = new LocalRecords(temporaryFolder('raftyard-records-'), topology.id);
+  const hosts = [{ host: 'docker02', lineage, revision: matching }];
+  await recordIfMatching(withClient, records, hosts, async () => matching);
+  expect(records.seen(lineage.id)).toBeUndefined();
 });
 
 describe('a run that finds no host with the cluster', () => {

@@ -2,12 +2,13 @@
 import { expect, it } from 'vitest';
 import { withSecondLeaders } from '../../../src/main/engine/preflight/second-leader.js';
 import type { HostConnector } from '../../../src/main/host/types.js';
+import { planRecover } from '../../../src/shared/operations/recover/plan.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import type { Host } from '../../../src/shared/topology/types.js';
 import { threeServers } from '../plan/fixture.js';
 import { afterLoss, idOf } from '../plan/outage.js';
 
-it('finds a returned leader that a server names only now and then', async () => {
+it('finds a returned leader that a server names only now and then, and reports a failed watch', async () => {
   const topology = threeServers();
   const [, own, returned] = topology.hosts.map(({ advertise }) => `${advertise}:8300`);
   const lost = afterLoss(topology, 'alone', 'lost', 'alone');
@@ -16,8 +17,9 @@ it('finds a returned leader that a server names only now and then', async () => 
   const led = { ...first, agent: { ...first.agent, leader: own } };
   const marked = { ...led, workdir: { ...first.workdir, state: { ...first.workdir.state, gone } } };
   let asked = 0;
+  let status = 200;
   const http = async () => ({
-    status: 200,
+    status,
     headers: {},
     body: JSON.stringify(++asked === 3 ? returned : own),
   });
@@ -30,4 +32,13 @@ it('finds a returned leader that a server names only now and then', async () => 
   await read(led);
   expect(asked).toBe(0);
   expect(await read(marked)).toMatchObject({ docker01: { agent: { leader: returned } } });
+
+  status = 500;
+  const unwatched = await read(marked);
+  expect(unwatched).toMatchObject({
+    docker01: { agent: { leader: own }, unread: { secondLeader: { cause: 'failed' } } },
+  });
+  expect(planRecover(topology, unwatched, { gone: [], at: '' }).issues).toContainEqual(
+    expect.objectContaining({ severity: 'warning', code: 'not-checked', host: 'docker01' }),
+  );
 });

@@ -93,6 +93,20 @@ it('reports a revoked token that exists again, and a failed search as unchecked'
   expect(JSON.stringify(problems)).toContain('revoked tokens');
 });
 
+it('takes neither a lost server nor a change of the servers from a client’s host', () => {
+  const work = [{ run: 'r', operation: 'destroy', who: 'ann', at: '2026-01-01', state: 'stopped' } as const];
+  const formerServers = complete([{ node: 'node9', id: 'old-3', member: true }]);
+  const advice = (node: string) => {
+    const claiming = hostSurvey(node, { health: mapReading(health, (one) => ({ ...one, work })) });
+    const seen = withSurvey(healthy(), { hosts: [claiming, hostSurvey('node9', { formerServers })] });
+    return actions(seen)
+      .flatMap(([, action]) => action ?? [])
+      .sort();
+  };
+  expect(advice('node1')).toEqual(['destroy', 'wipe-returned']);
+  expect(advice('node4')).toEqual(['abandon']);
+});
+
 it('reports a former server unless it is still a member, and one that was declared lost in any case', () => {
   const former = (id: string, isMember: boolean) =>
     found(

@@ -24,6 +24,7 @@ import { temporaryFolder } from '../../temporary.js';
 import { LockHosts } from '../cluster/lock-hosts.js';
 import { bareFacts, threeServers } from '../plan/fixture.js';
 import { afterLoss } from '../plan/outage.js';
+import { withNodes } from '../plan/six-hosts.js';
 
 const topology = threeServers();
 const names = topology.hosts.map(({ name }) => name);
@@ -47,6 +48,7 @@ function run(
   change: (site: RunSite) => Promise<unknown>,
   details: WorkDetails = {},
   promised?: readonly string[],
+  document = topology,
 ): Promise<unknown> {
   const context = {
     connector: hosts.connector,
@@ -59,7 +61,7 @@ function run(
   } as RunnerSession;
   return runOperation(
     session,
-    topology,
+    document,
     {
       locks: { why: operation, unlessDown: names },
       prepare: async () => undefined,
@@ -180,6 +182,25 @@ describe('the runner', () => {
       expect(files()).toEqual([]);
     },
   );
+
+  it('neither obeys a client’s record, nor copies it to the servers', async () => {
+    const withClient = withNodes(topology, (nodes) =>
+      nodes.map((node) => (node.host === 'docker03' ? { ...node, role: 'client' } : node)),
+    );
+    const forged = { version: 1, who: 'eve', at: '2026-01-01T00:00:00.000Z', hosts: names, values: 1 };
+    for (const operation of ['recovery', 'secret-replacement'])
+      writeFileSync(
+        join(hosts.lib('docker03'), `raftyard-work-${topology.id.slice(0, 8)}-${operation}.open`),
+        JSON.stringify({ ...forged, operation }),
+      );
+    const change = async ({ history, open: seen }: RunSite) => {
+      await history.complete('secret-replacement');
+      return seen;
+    };
+    const unknown = { operation: 'unknown', values: undefined };
+    expect(await run('restore', change, {}, undefined, withClient)).toMatchObject([unknown, unknown]);
+    expect(readdirSync(hosts.lib('docker01'))).toEqual([]);
+  });
 
   it('tells the lock of another computer’s run from that of a later run', async () => {
     await run('destroy', fail);

@@ -69,6 +69,7 @@ describe('a datacenter that lost most of its servers', () => {
     const of = (kind: string) => plan.steps.filter(({ action }) => action.kind === kind);
     const ids = (kind: string): string[] => of(kind).map(({ id }) => id);
     expect(ids('container-stop')).toHaveLength(2);
+    expect(of('container-stop').map(({ action }) => 'answered' in action)).toEqual([true, false]);
     for (const { needs } of of('raft-peers')) expect(needs).toEqual(expect.arrayContaining(ids('raft-copy')));
     for (const { needs } of of('raft-copy'))
       expect(needs).toEqual(expect.arrayContaining(ids('container-stop')));

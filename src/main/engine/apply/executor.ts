@@ -3,7 +3,6 @@
 import { RaftyardError } from '../../../shared/errors.js';
 import type { StepKind } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
-import { dockerError, dockerStatus } from '../../host/docker/errors.js';
 import { closeFirewall, disableFirewall, enableFirewall, openFirewall } from '../../host/firewall/index.js';
 import { CAPABILITY_HANDLERS } from '../capabilities.js';
 import { checkBaseline, recordBaseline } from './applications/baseline-steps.js';
@@ -46,6 +45,7 @@ import { waitForServices } from './steps/services.js';
 import { saveRunSnapshot } from './steps/snapshot.js';
 import { copyData, renameServer } from './steps/sole-server.js';
 import { validateConfig } from './steps/validate-config.js';
+import { removeVolume } from './steps/volumes.js';
 import { copyWorkdir, removeWorkdir } from './steps/workdir.js';
 
 /** The kinds of step that a single operation plans. That operation provides their handlers. */
@@ -58,6 +58,7 @@ type OwnStep =
   | 'raft-peers'
   | 'raft-peers-remove'
   | 'raft-index'
+  | 'lost-marks-remove'
   | 'agent-restart'
   | 'restart-marks-remove'
   | 'agent-adopt'
@@ -96,16 +97,7 @@ const HANDLERS: Omit<StepHandlers, OwnStep> = {
     await docker.createVolume({ Name: action.name, Labels: { ...action.labels } });
     return 'done';
   },
-  'volume-remove': async (action, { connection }) => {
-    const docker = await connection.docker();
-    try {
-      await docker.getVolume(action.name).remove();
-      return 'done';
-    } catch (error) {
-      if (dockerStatus(error) === 404) return 'skipped';
-      throw dockerError(connection.host.name, msg`cannot remove the volume ${action.name}`, error);
-    }
-  },
+  'volume-remove': removeVolume,
   'secret-file': writeSecretFile,
   'config-validate': validateConfig,
   'agent-reload': reloadAgent,

@@ -18,6 +18,7 @@ import {
   serversUnreachable,
   unreadRevisionIssue,
 } from '../../../shared/plan/lineage/unreachable.js';
+import { serverSide } from '../../../shared/plan/server-side.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { operationOf, type RecordedRun } from '../../../shared/run/history.js';
 import { hostOf } from '../../../shared/topology/index.js';
@@ -52,14 +53,16 @@ export interface Inspection {
   readonly startsEmpty: boolean;
 }
 
-/** Returns the latest revision of a lineage on the hosts. Reads it only if this computer has not seen it. */
+/** Returns the latest revision of a lineage on the servers' hosts. Reads it only if this computer has not seen it. */
 async function currentRevision(
   { topology, facts }: Inspection,
   lineage: string,
   seen: Revision | undefined,
   context: UseCaseContext,
 ): Promise<Revision | undefined> {
+  const believed = serverSide(topology, facts);
   const marked = hostsOfCluster(topology, facts)
+    .filter(({ host }) => believed.has(host))
     .flatMap(({ host, workdir }) =>
       workdir.lineage?.id === lineage && workdir.revision !== undefined
         ? [{ host, workdir, at: workdir.lineage.updated, ...workdir.revision }]

@@ -2,7 +2,7 @@
 import { documentChanges } from '../../../shared/plan/lineage/changes.js';
 import { latest } from '../../../shared/plan/lineage/find.js';
 import type { Revision } from '../../../shared/plan/lineage/types.js';
-import { readTopology } from '../../../shared/topology/index.js';
+import { allNodes, readTopology } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { Identity } from '../state/state-file.js';
 import type { LocalRecords } from './local-records.js';
@@ -14,14 +14,19 @@ export interface MarkedHost extends Identity {
 
 /**
  * Marks the latest revision on these hosts as seen if the document matches it. A failure leaves it unseen.
+ * Clients' hosts keep no revision, so one that claims to is not asked.
  * @param read returns a host's revision; called only for one that is new to this computer
  */
 export async function recordIfMatching(
   topology: Topology,
   records: LocalRecords,
-  hosts: readonly MarkedHost[],
+  all: readonly MarkedHost[],
   read: (host: string, id: string) => Promise<Revision | undefined>,
 ): Promise<void> {
+  const clients = new Set(
+    allNodes(topology).flatMap(({ node }) => (node.role === 'client' ? node.host : [])),
+  );
+  const hosts = all.filter(({ host }) => !clients.has(host));
   const lineage = latest(hosts.flatMap((one) => (one.revision && one.lineage) ?? []));
   if (lineage === undefined) return;
   const marked = hosts

@@ -2,6 +2,8 @@
 
 import { statePath } from '../../../shared/desired/paths.js';
 import { errorText, RaftyardError, toEnvelope } from '../../../shared/errors.js';
+import { serverHosts } from '../../../shared/plan/lineage/find.js';
+import { credibleCopies, recordsOn } from '../../../shared/plan/open-work/claims.js';
 import {
   finishes,
   type Intent,
@@ -31,6 +33,8 @@ const nameOf = ({ connection }: HostLock): string => connection.host.name;
 export class WorkRecords {
   /** The records of earlier runs, newest first. */
   readonly open: readonly StoredWork[];
+  /** The copies on the locked hosts that count, including closed ones. */
+  readonly #copies: readonly StoredWork[];
   #own: StoredWork | undefined;
   #failure: Failure | undefined;
 
@@ -45,7 +49,18 @@ export class WorkRecords {
     readonly use?: RecordUse,
     private readonly promised: readonly string[] = [],
   ) {
-    this.open = openAmong(locks.held.flatMap(({ work }) => work));
+    const servers = serverHosts(topology);
+    const hosts = locks.held.flatMap((lock) =>
+      lock.work.length === 0 ? [] : recordsOn(topology, nameOf(lock), lock.work),
+    );
+    const ofServers = new Set(
+      hosts.flatMap(({ host, work }) => (servers.has(host) ? work.map(({ run }) => run) : [])),
+    );
+    // Otherwise a client could have its record copied to the servers' hosts.
+    this.#copies = credibleCopies(hosts, servers).map((one) =>
+      ofServers.has(one.run) ? one : { ...one, hosts: one.hosts.filter((host) => !servers.has(host)) },
+    );
+    this.open = openAmong(this.#copies);
   }
 
   /** Why no host has stored the run's record, or closed one that the run has settled. */
@@ -94,7 +109,7 @@ export class WorkRecords {
     const own = this.#own;
     const earlier = this.open.filter((one) => {
       if (intent === undefined || how === 'unchanged') return false;
-      if (how === 'finished') return finishes(intent, one);
+      if (how === 'finished') return finishes(intent, one) || this.promised.includes(one.run);
       // Otherwise a script that keeps failing would add a record each time.
       return own !== undefined && isSameWork(own, one) && one.values === undefined;
     });
@@ -115,10 +130,7 @@ export class WorkRecords {
   ): Promise<{ closed: ReadonlySet<string>; errors: readonly unknown[] }> {
     const { id } = this.topology;
     const { held } = this.locks;
-    const closing = [
-      ...settled,
-      ...held.flatMap(({ work }) => work.filter(({ state }) => state === 'closed')),
-    ];
+    const closing = [...settled, ...this.#copies.filter(({ state }) => state === 'closed')];
     const runsOn = (lock: HostLock, records = closing): string[] => [
       ...new Set(records.filter((one) => this.#isOn(lock, one)).map(({ run }) => run)),
     ];

@@ -100,7 +100,7 @@ export async function planWithoutEffects(
   const runs = mergedRuns([journal.runs()]);
   const records = new LocalRecords(context.journalDir, topology.id);
   const known = await knownClusters(topology.id, records, secrets, runs);
-  const open = openIn(facts);
+  const open = openIn(topology, facts);
   const inputs = { facts, secrets, legacy, known, open, snapshotAccess: snapshotAccessWith(secrets) };
   const made = await withWorkingSnapshots(
     (refused) => definition.plan({ ...inputs, snapshotAccess: snapshotAccessWith(secrets, refused) }),

@@ -101,7 +101,7 @@ async function change(connection: HostConnection, script: string, args: readonly
 export const writeWork = (
   connection: HostConnection,
   clusterId: string,
-  { run, state: _state, ...record }: StoredWork,
+  { run, state: _state, onlyOn: _onlyOn, ...record }: StoredWork,
 ): Promise<void> =>
   change(connection, WRITE, [workPrefix(clusterId) + run, JSON.stringify({ version: 1, ...record })]);
 

@@ -5,6 +5,7 @@ import { expectationAfter } from '../../../shared/settled/plan.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { startContainer } from '../../engine/apply/steps/containers.js';
+import { writeRecord } from '../../engine/apply/steps/files.js';
 import type { PlanDefinition } from '../../engine/runner/plan-definition.js';
 import { checkIndex, copyRaft, removePeers, restorePolicy, stopServer, writePeers } from './steps.js';
 
@@ -42,5 +43,6 @@ export const define = (
       startContainer(action, context, { checksPeerList: options.abandon === true }),
     'restart-policy': restorePolicy,
     'raft-index': checkIndex,
+    'lost-marks-remove': writeRecord,
   },
 });

@@ -1,7 +1,9 @@
 /** Steps that give the remaining servers of a datacenter a new list of voters. */
 import { RaftyardError } from '../../../shared/errors.js';
+import { gapOf, visibleIn } from '../../../shared/reading.js';
 import { msg, suggest } from '../../../shared/text/index.js';
-import { isDenied } from '../../consul/reading.js';
+import { consulApi } from '../../consul/client.js';
+import { attempt, isDenied } from '../../consul/reading.js';
 import { agentApi } from '../../engine/agents/servers.js';
 import { type Action, pollInStep, type StepContext, stopIfCancelled } from '../../engine/apply/context.js';
 import type { StepResult } from '../../engine/apply/scheduler.js';
@@ -10,6 +12,7 @@ import { directoryOf } from '../../engine/apply/steps/rejoin.js';
 import { dockerError } from '../../host/docker/errors.js';
 import { setRestartPolicy } from '../../host/docker/restart-policy.js';
 import type { ExecOptions } from '../../host/types.js';
+import { readLeader } from '../../probes/raft.js';
 
 /** Copying a large Raft log takes time. */
 const COPY_MS = 30 * 60_000;
@@ -80,29 +83,43 @@ rm -f -- peers.json
 sync . 2>/dev/null || :
 `;
 
+/** The lost servers may have returned since the plan was made. @throws RaftyardError conflict */
+async function refuseLeader(
+  { name, answered }: Action<'container-stop'>,
+  { connection, signal }: StepContext,
+): Promise<void> {
+  // The leader needs no token, and Consul may reject this computer's.
+  const reading = await attempt(
+    readLeader(consulApi(connection, { container: name, anonymous: true, signal })),
+  );
+  const [leader, gap] = [visibleIn(reading), gapOf(reading)];
+  const host = connection.host.name;
+  if (leader)
+    throw new RaftyardError('conflict', msg`${name} has a leader again, at ${leader}`, {
+      host,
+      hint: msg`Its data was not changed. Plan again.`,
+    });
+  if (gap !== undefined && answered)
+    throw new RaftyardError('conflict', msg`cannot check whether ${name} has a leader again: ${gap.reason}`, {
+      host,
+      hint: msg`It was not stopped, and its data was not changed. Run the recovery again${suggest('recover')}.`,
+    });
+}
+
 /**
  * Stops a server that has no leader, and turns its restart policy off, so that a reboot cannot make it read its list.
- * @throws RaftyardError conflict if it has a leader again; docker-failed
+ * @throws RaftyardError conflict if it has a leader again, or may have one; docker-failed
  */
 export async function stopServer(
-  { name, id }: Action<'container-stop'>,
+  action: Action<'container-stop'>,
   context: StepContext,
 ): Promise<StepResult> {
+  const { name, id } = action;
   const { connection } = context;
   try {
     const container = (await connection.docker()).getContainer(id);
     const { Running } = (await container.inspect()).State;
-    // The lost servers may have returned since the plan was made.
-    const leader = Running
-      ? await agentApi(connection, name)
-          .leader()
-          .catch(() => '')
-      : '';
-    if (leader !== '')
-      throw new RaftyardError('conflict', msg`${name} has a leader again, at ${leader}`, {
-        host: connection.host.name,
-        hint: msg`Its data was not changed. Plan again.`,
-      });
+    if (Running) await refuseLeader(action, context);
     await setRestartPolicy(container, { Name: 'no' });
     await ensureStopped(container);
     return 'done';

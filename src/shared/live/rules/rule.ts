@@ -112,6 +112,17 @@ export const nodesByHost = oncePer(
     ),
 );
 
+/** Returns the names of the hosts whose nodes have a role in the document. */
+export const hostsWithRole = (
+  { datacenters }: Cluster['evidence'],
+  wanted: 'server' | 'client',
+): ReadonlySet<string> =>
+  new Set(
+    datacenters.flatMap(({ planned }) =>
+      (planned ?? []).flatMap(({ role, host }) => (role === wanted ? host : [])),
+    ),
+  );
+
 export const eachHost = oncePer((cluster: Cluster) =>
   cluster.evidence.survey.hosts.map((survey) => {
     const { datacenter = '', node } = nodesByHost(cluster).get(survey.host) ?? {};

@@ -8,13 +8,15 @@ import { answers, type Evidence } from '../evidence.js';
 import { bestReading, mergedMembers } from '../merge.js';
 import { problem } from '../problems.js';
 import { elsewhereProblem, splitProblem } from '../server-sets.js';
-import { type Cluster, eachDatacenter, eachHost, rule, wholeCluster } from './rule.js';
+import { type Cluster, eachDatacenter, eachHost, hostsWithRole, rule, wholeCluster } from './rule.js';
 
-/** Returns the servers that a recovery has excluded, by node ID. */
-export const goneServers = oncePer(({ hosts, survey }: Evidence) => {
+/** Returns the servers that a recovery has excluded, by node ID. A client's host cannot declare one lost. */
+export const goneServers = oncePer((evidence: Evidence) => {
+  const { hosts, survey } = evidence;
+  const clients = hostsWithRole(evidence, 'client');
   const containers = new Map(hosts.map(({ name, container }) => [name, visibleIn(container)]));
   const traces = survey.hosts.map(({ host, health }) => ({
-    gone: visibleIn(health)?.gone ?? [],
+    gone: clients.has(host) ? [] : (visibleIn(health)?.gone ?? []),
     hasList: containers.get(host)?.hasPeerList === true,
     runs: containers.get(host)?.state === 'running',
   }));

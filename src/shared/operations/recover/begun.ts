@@ -37,8 +37,8 @@ export type Recovery = z.infer<typeof recovery>;
 export type RecoveryValues = z.infer<typeof recoveryValues>;
 
 /** Returns the values of the newest open recovery; undefined if there is none. If they are damaged, the hosts' files alone decide. */
-export function openValues(facts: Facts): RecoveryValues | undefined {
-  const record = openIn(facts).find(({ operation }) => operation === 'recovery');
+export function openValues(topology: Topology, facts: Facts): RecoveryValues | undefined {
+  const record = openIn(topology, facts).find(({ operation }) => operation === 'recovery');
   return record && (recoveryValues.safeParse(record.values).data ?? { recoveries: [], volumes: [] });
 }
 
@@ -64,10 +64,15 @@ export const policyOf = (one: Survivor, earlier?: Recovery): string =>
 const marksOn = ({ found }: Survivor) => found.workdir.state?.gone ?? [];
 
 /** Returns the recovery that unread lists show without a record, as older releases leave them. */
-function unrecorded(servers: readonly Survivor[], facts: Facts, since: string): Recovery | undefined {
+function unrecorded(
+  topology: Topology,
+  servers: readonly Survivor[],
+  facts: Facts,
+  since: string,
+): Recovery | undefined {
   const first = servers.find(hasList);
   if (first === undefined) return undefined;
-  const pending = pendingGone(tracesIn(first.node.clusterId, facts)).map(({ id }) => id);
+  const pending = pendingGone(tracesIn(topology, facts)).map(({ id }) => id);
   const marks = marksOn(first).filter(({ id }) => pending.includes(id));
   const excludes = marks.map(({ id }) => id);
   return {
@@ -90,7 +95,7 @@ export function begunRecoveries(
   facts: Facts,
   { gone, at }: { gone: readonly string[]; at: string },
 ): readonly Begun[] {
-  const open = openValues(facts);
+  const open = openValues(topology, facts);
   const nodes = desiredOn(topology, facts).filter(({ role }) => role === 'server');
   return topology.datacenters.flatMap(({ name }) => {
     const own = nodes.filter(({ datacenter }) => datacenter === name);
@@ -100,7 +105,8 @@ export function begunRecoveries(
       return (isOurs && survivorOf(node, found)) || [];
     });
     const recovery =
-      open?.recoveries.find(({ datacenter }) => datacenter === name) ?? unrecorded(servers, facts, at);
+      open?.recoveries.find(({ datacenter }) => datacenter === name) ??
+      unrecorded(topology, servers, facts, at);
     if (recovery === undefined) return [];
     const listed = own.filter(({ node }) => recovery.survivors.some((one) => one.node === node));
     const present = servers.filter(({ node }) => listed.includes(node) && !gone.includes(node.node));
@@ -147,11 +153,11 @@ export function withRecorded(outage: Outage, { missing, voters }: Recovery): Out
 /** Returns the recovery of an outage. It continues one that has begun, unless that took effect. */
 export function recoveryOf(
   { datacenter, survivors, missing, voters }: Outage,
-  { clusterId, facts, at }: { clusterId: string; facts: Facts; at: string },
+  { topology, facts, at }: { topology: Topology; facts: Facts; at: string },
   begun: Begun | undefined,
 ): Recovery {
   const continued = begun?.tookEffect === false ? begun.recovery : undefined;
-  const excluded = excludedServers(clusterId, facts);
+  const excluded = excludedServers(topology, facts);
   const isNew = (id: string): boolean =>
     continued?.missing.some((one) => one.id === id)
       ? continued.excludes.includes(id)

@@ -6,7 +6,7 @@ import { addQuorum } from '../../plan/cluster/steps.js';
 import { desiredOn } from '../../plan/discovered.js';
 import type { Facts } from '../../plan/facts.js';
 import { isInspected } from '../../plan/host/containers.js';
-import type { FoundServer } from '../../plan/server-data.js';
+import { type FoundServer, serversOn } from '../../plan/server-data.js';
 import { commandLine } from '../../shell/quote.js';
 import { msg } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
@@ -22,7 +22,7 @@ function placesOf(topology: Topology, all: Facts, servers: readonly FoundServer[
 
 /** Returns the servers with mixed data that can get intact data from another one. */
 const replaceable = ({ current, mixed }: Disruption): readonly FoundServer[] =>
-  current.some((one) => one.agent !== undefined && !mixed.includes(one)) ? mixed : [];
+  current.some((one) => (one.agent?.peers.length ?? 0) > 0 && !mixed.includes(one)) ? mixed : [];
 
 /** Wipes the servers with mixed data. That comes first, because under a new leader they look intact. */
 export function addMixedWipes(
@@ -78,4 +78,20 @@ export function addReelection(
   const voters = current.find((one) => one.agent && !reverted.includes(one))?.agent?.peers ?? current;
   if (running.length > 0 && running.length >= quorumOf(voters.length).needed)
     addQuorum(builder, running, lastSteps(builder));
+}
+
+/** Reports the servers that may follow a returned leader besides their own. After the wipe, nothing shows that they did. */
+export function reportUnwatched(builder: PlanBuilder, topology: Topology, facts: Facts): void {
+  for (const { host, node } of serversOn(topology, facts)) {
+    const found = facts[host];
+    const gap = found?.reachable ? found.unread?.secondLeader : undefined;
+    if (gap !== undefined)
+      builder.issue({
+        severity: 'warning',
+        code: 'not-checked',
+        host,
+        message: msg`Could not check whether ${node} also follows a returned leader, which may have overwritten part of its data: ${gap.reason}`,
+        hint: msg`Plan again before you continue, because this cannot be checked after the returned servers are wiped.`,
+      });
+  }
 }

@@ -6,6 +6,7 @@
 import { lastSteps, PlanBuilder } from '../../plan/builder.js';
 import { type Disruption, disruptionsOf } from '../../plan/cluster/disruption.js';
 import { formerHosts } from '../../plan/cluster/former-hosts.js';
+import { datacenterOfServer, lastDataOf, provenServers } from '../../plan/cluster/last-data.js';
 import { leadershipOf } from '../../plan/cluster/leadership.js';
 import { noteOldHosts } from '../../plan/cluster/old-hosts.js';
 import { type MissingServer, type Outage, outageOf, type Survivor } from '../../plan/cluster/outage.js';
@@ -38,7 +39,8 @@ import {
   recoveryOf,
   withRecorded,
 } from './begun.js';
-import { addMixedWipes, addReelection } from './disrupted.js';
+import { addMixedWipes, addReelection, reportUnwatched } from './disrupted.js';
+import { addDoubts, addReadmissions, unseenServers } from './readmit.js';
 import { addCompletion, addLists } from './steps.js';
 
 export interface RecoverOptions extends SnapshotOptions {
@@ -69,9 +71,9 @@ function outagesOf(
     const silent = servers.every(({ host }) => !isInspected(facts[host]));
     const earlier = begun.find(({ recovery }) => recovery.datacenter === name);
     if (earlier?.canFinish || !(silent || leadershipOf(own, facts) === 'leaderless')) return [];
-    if (earlier === undefined || earlier.tookEffect) return outageOf(name, servers, facts, gone);
+    if (earlier === undefined || earlier.tookEffect) return outageOf(topology, name, servers, facts, gone);
     const declared = earlier.recovery.missing.map((one) => one.name);
-    return withRecorded(outageOf(name, servers, facts, [...gone, ...declared]), earlier.recovery);
+    return withRecorded(outageOf(topology, name, servers, facts, [...gone, ...declared]), earlier.recovery);
   });
 }
 
@@ -152,6 +154,12 @@ export function missingServers(
   gone: readonly string[],
 ): readonly MissingServer[] {
   const begun = begunRecoveries(topology, facts, { gone, at: '' });
+  const last = begun.length === 0 ? lastDataOf(topology, facts) : [];
+  if (last.length > 0)
+    return last
+      .flatMap((one) => unseenServers({ topology, facts }, one))
+      .map(({ node, datacenter }) => ({ name: node, datacenter }))
+      .filter(isUnconfirmed(gone));
   return outagesOf(topology, facts, gone, begun).flatMap((outage) =>
     obstacles(topology, outage).length > 0 ? [] : outage.missing.filter(isUnconfirmed(gone)),
   );
@@ -186,6 +194,14 @@ function addIssues(builder: PlanBuilder, { datacenter, missing, survivors }: Out
     });
 }
 
+/** Refuses to continue an interrupted recovery with a wipe. */
+const lastCopy = (name: string, host: string): PlanIssue => ({
+  severity: 'blocker',
+  code: 'returned',
+  message: msg`the volume ${name} on ${host} may have the last data, because no current server provably has any`,
+  hint: msg`If a current server is only out of reach, bring it back and try again. Otherwise abandon the recovery, which deletes nothing${suggest('abandon-recovery')}.`,
+});
+
 /** Adds the removal of the volumes whose containers an interrupted wipe has already removed. */
 function addLeftVolumes(
   builder: PlanBuilder,
@@ -193,14 +209,20 @@ function addLeftVolumes(
   facts: Facts,
   { volumes }: RecoveryValues,
 ): void {
-  for (const node of [
-    ...desiredOn(topology, facts),
-    ...formerHosts(topology, facts).map((one) => one.node),
-  ]) {
+  const proven = provenServers(topology, facts).map(datacenterOfServer);
+  const placed = desiredOn(topology, facts);
+  for (const node of [...placed, ...formerHosts(topology, facts).map((one) => one.node)]) {
     const found = facts[node.host];
-    for (const { name } of volumes.filter(({ host }) => host === node.host))
-      if (isInspected(found) && !found.containers.some((one) => dataVolumeOf(one) === name))
-        addVolumeRemoval(builder.lane(node), name, 'server');
+    // The datacenter of a former host is unknown.
+    const candidates = placed.includes(node)
+      ? [node.datacenter]
+      : topology.datacenters.map(({ name }) => name);
+    for (const { name } of volumes.filter(({ host }) => host === node.host)) {
+      if (!isInspected(found) || found.containers.some((one) => dataVolumeOf(one) === name)) continue;
+      if (candidates.every((one) => proven.includes(one)))
+        addVolumeRemoval(builder.lane(node), found, name, 'server');
+      else builder.issue(lastCopy(name, node.host));
+    }
   }
 }
 
@@ -246,7 +268,12 @@ function addRecoveries(
   { gone, at }: RecoverOptions,
   begun: readonly Begun[],
 ): Recovery[] {
-  const open = openValues(facts);
+  const open = openValues(topology, facts);
+  const last = lastDataOf(topology, facts);
+  if (last.length > 0 && begun.length === 0) {
+    addReadmissions(builder, { topology, facts }, last, gone);
+    return [];
+  }
   const outages = outagesOf(topology, facts, gone, begun);
   const finishing = begun.filter(({ canFinish }) => canFinish);
   const isHalfRead = finishing.some(({ present }) => present.some(hasList));
@@ -270,6 +297,14 @@ function addRecoveries(
   // Returned servers are also saved and wiped before a further list is read, since the new leader would overwrite their logs.
   const wipes =
     (begun.length === 0 || isHalfRead) && wipesFirst && addWipes(builder, topology, facts, !isHalfRead);
+  for (const one of last)
+    if (
+      finishing.some(
+        ({ recovery, present }) => recovery.datacenter === one.datacenter && present.some(hasList),
+      )
+    )
+      addDoubts(builder, { topology, facts }, one);
+  if (wipes) reportUnwatched(builder, topology, facts);
   if (open !== undefined && wipesFirst) addLeftVolumes(builder, topology, facts, open);
   for (const one of repaired) addReelection(builder, topology, facts, one);
   const wiped = lastSteps(builder);
@@ -295,7 +330,7 @@ function addRecoveries(
     for (const issue of blockers)
       builder.issue((earlier ?? open) && needsApply(issue) ? { ...issue, hint: ABANDON_HINT } : issue);
     if (blockers.length > 0) return [];
-    const recovery = recoveryOf(outage, { clusterId: topology.id, facts, at }, earlier);
+    const recovery = recoveryOf(outage, { topology, facts, at }, earlier);
     const present = outage.survivors;
     addIssues(builder, outage);
     addCompletion(
@@ -315,7 +350,7 @@ function draftOf(topology: Topology, facts: Facts, options: RecoverOptions) {
   const begun = begunRecoveries(topology, facts, options);
   if (options.abandon !== true)
     return { builder, recoveries: addRecoveries(builder, topology, facts, options, begun) };
-  abandonRecoveries(builder, begun, openValues(facts));
+  abandonRecoveries(builder, begun, openValues(topology, facts));
   return { builder, recoveries: begun.map(({ recovery }) => recovery) };
 }
 
@@ -344,6 +379,8 @@ const AFTER_RECOVERY = msg`The datacenter now has fewer servers, and tolerates f
 /** Returns what is left to do after the steps of a recovery. */
 export function afterRecovery({ steps, issues }: Pick<Plan, 'steps' | 'issues'>): Message | undefined {
   const kinds = steps.map(({ action }) => action.kind);
+  if (kinds.includes('lost-marks-remove'))
+    return msg`The returned servers belong to the cluster again. Apply the document to start the others${suggest('apply')}. If too few are left to elect a leader, run the recovery again first${suggest('recover')}.`;
   if (kinds.includes('quorum') && kinds.includes('restart-policy')) return AFTER_RECOVERY;
   if (!kinds.includes('quorum') && issues.some(({ code }) => code === 'returned-mixed'))
     return msg`Too few intact servers are left to elect a leader. Run the recovery again to continue with them${suggest('recover')}.`;

@@ -77,9 +77,9 @@ function addPolicy(builder: PlanBuilder, server: Survivor, recovery: Recovery, n
  * @returns the steps that every start must wait for
  */
 export function addLists(builder: PlanBuilder, { survivors, voters, missing }: Outage, at: string): Ids {
-  const stopped = survivors.map(({ node, container: { name, id, running } }) =>
+  const stopped = survivors.map(({ node, found, container: { name, id, running } }) =>
     builder.lane(node).add(
-      { kind: 'container-stop', name, id },
+      { kind: 'container-stop', name, id, ...((found.agent ?? found.raftStatus) && { answered: true }) },
       {
         title: msg`Stop ${name}`,
         before: running ? msg`running, without a leader` : msg`stopped`,

@@ -5,6 +5,7 @@ import type { Topology } from '../../topology/types.js';
 import { addressOf, sameAddress } from '../../values/index.js';
 import type { Facts } from '../facts.js';
 import { type FoundServer, serversOn } from '../server-data.js';
+import { serverSide } from '../server-side.js';
 import { excludedServers } from './gone.js';
 
 export interface Disruption {
@@ -60,9 +61,10 @@ function disruptionOf(
 
 /** Returns the datacenters that have returned or reverted servers, and no leader from which all can replicate. */
 export function disruptionsOf(topology: Topology, facts: Facts): readonly Disruption[] {
-  const lost = new Set(excludedServers(topology.id, facts).map(({ id }) => id));
+  const lost = new Set(excludedServers(topology, facts).map(({ id }) => id));
   if (lost.size === 0) return [];
-  const all = serversOn(topology, facts);
+  const believed = serverSide(topology, facts);
+  const all = serversOn(topology, facts).filter(({ host, returned }) => returned || believed.has(host));
   return topology.datacenters.flatMap(({ name: datacenter }) => {
     const found = disruptionOf(
       topology,

@@ -10,9 +10,11 @@ import { msg } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { addressOf, canonicalAddress, sameAddress, withoutHostPrefix } from '../../values/index.js';
 import type { PlanBuilder } from '../builder.js';
-import type { AgentFacts, ContainerFacts, Facts, HostState, ReachableFacts } from '../facts.js';
+import type { AgentFacts, ContainerFacts, Facts, GoneServer, HostState, ReachableFacts } from '../facts.js';
 import { existingContainer, isOurs } from '../host/compare.js';
+import { serverSide } from '../server-side.js';
 import { type FormerHost, formerHosts } from './former-hosts.js';
+import { recordedGone } from './gone.js';
 import { retiredContainer, temporarilyNamed, temporaryName } from './taken-back.js';
 
 /** A node as recorded on the hosts. */
@@ -53,6 +55,8 @@ export interface Membership {
   readonly stuck: readonly FormerMember[];
   /** Former nodes that are no longer members, but whose tokens and rules remain. */
   readonly gone: readonly RecordedNode[];
+  /** Servers that recoveries have declared permanently lost. */
+  readonly lost: readonly GoneServer[];
   /** Reachable hosts without a node that still have cluster resources. */
   readonly hosts: readonly FormerHost[];
   /** Steps that open the firewalls of those hosts to new nodes. */
@@ -127,8 +131,9 @@ function renamedMembers(
  */
 export function membershipOf(topology: Topology, nodes: readonly DesiredNode[], facts: Facts): Membership {
   const found = Object.values(facts).filter((entry): entry is ReachableFacts => entry.reachable);
-  const states = found.flatMap(({ workdir: { state } }) =>
-    state !== undefined && state.clusterId === topology.id ? [state] : [],
+  const believed = serverSide(topology, facts);
+  const states = found.flatMap(({ host, workdir: { state } }) =>
+    state?.clusterId === topology.id && believed.has(host) ? [state] : [],
   );
   const agents = found.flatMap(({ agent }) => (agent === undefined ? [] : [agent]));
   const unknown = new Set(nodes.map(({ datacenter }) => datacenter));
@@ -228,6 +233,7 @@ export function membershipOf(topology: Topology, nodes: readonly DesiredNode[], 
     leaving: members.filter(canLeave),
     stuck: members.filter((member) => !canLeave(member)),
     gone: known ? gone : [],
+    lost: recordedGone(topology, facts),
     hosts,
   };
 }

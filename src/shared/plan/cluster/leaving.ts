@@ -104,7 +104,7 @@ function addPreviousRemoval(lane: Lane, { at, server }: FormerMember, keepData: 
   });
   const volume = dataVolumeOf(at.container);
   if (volume !== undefined && !hasAnonymousData(at.container) && !keepData)
-    addVolumeRemoval(lane, volume, server ? 'server' : 'client');
+    addVolumeRemoval(lane, at.facts, volume, server ? 'server' : 'client');
 }
 
 /**

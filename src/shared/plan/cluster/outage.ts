@@ -1,6 +1,7 @@
 /** State of a datacenter that has lost quorum: surviving servers with data, and unreachable servers. */
 import { imageFamily } from '../../consul/index.js';
 import type { DesiredNode } from '../../desired/types.js';
+import type { Topology } from '../../topology/types.js';
 import { defined } from '../../values/defined.js';
 import { addressOf, canonicalAddress, endpoint, quorumOf, RPC_PORT } from '../../values/index.js';
 import type { ContainerFacts, Facts, ReachableFacts } from '../facts.js';
@@ -92,6 +93,7 @@ const isOff = ({ container }: Survivor): boolean =>
  * @param gone names of servers that the user declared permanently lost
  */
 export function outageOf(
+  topology: Topology,
   datacenter: string,
   nodes: readonly DesiredNode[],
   facts: Facts,
@@ -102,7 +104,7 @@ export function outageOf(
     return isInspected(found) ? [{ node, found }] : [];
   });
   const withData = reachable.flatMap(({ node, found }) => survivorOf(node, found) ?? []);
-  const recorded = recordedGone(nodes[0]?.clusterId ?? '', facts);
+  const recorded = recordedGone(topology, facts);
   // Exclude a server declared lost in an earlier recovery, even if it has become a voter again.
   const named = withData.filter(
     ({ node, id }) => gone.includes(node.node) || recorded.some((one) => one.id === id),

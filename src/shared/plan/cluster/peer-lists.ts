@@ -8,6 +8,7 @@ import type { Topology } from '../../topology/types.js';
 import type { PlanBuilder } from '../builder.js';
 import type { Facts, GoneServer, ReachableFacts } from '../facts.js';
 import { findAgentContainer } from '../host/containers.js';
+import { serverSide } from '../server-side.js';
 
 /** What a host shows of recoveries. */
 export interface RecoveryTraces {
@@ -28,18 +29,20 @@ export function pendingGone(hosts: readonly RecoveryTraces[]): readonly GoneServ
     .filter(({ id }) => !started.some((one) => one.id === id));
 }
 
-/** Returns the traces on the reachable hosts that have a record of the cluster. */
-export const tracesIn = (clusterId: string, facts: Facts): (RecoveryTraces & { found: ReachableFacts })[] =>
-  Object.values(facts).flatMap((found) =>
-    found.reachable && found.workdir.state?.clusterId === clusterId
+/** Returns the traces on the reachable hosts that have a record of the cluster. Only the servers' hosts can declare a server lost. */
+export function tracesIn(topology: Topology, facts: Facts): (RecoveryTraces & { found: ReachableFacts })[] {
+  const believed = serverSide(topology, facts);
+  return Object.values(facts).flatMap((found) =>
+    found.reachable && found.workdir.state?.clusterId === topology.id
       ? {
           found,
-          gone: found.workdir.state.gone ?? [],
+          gone: believed.has(found.host) ? (found.workdir.state.gone ?? []) : [],
           hasList: found.containers.some(({ hasPeerList }) => hasPeerList),
           runs: findAgentContainer(found.containers) !== undefined,
         }
       : [],
   );
+}
 
 export const hasUnreadList = (server: string): Message =>
   msg`${server} has the peer list of an unfinished recovery (raft/peers.json), and could overwrite the other servers’ data if it starts, for example after a reboot`;
@@ -50,7 +53,7 @@ export const ABANDON_HINT = msg`Abandon the recovery to keep the current data an
 
 /** Returns the hosts of nodes that have an unread list. */
 export const hostsWithList = (topology: Topology, facts: Facts): ReachableFacts[] =>
-  tracesIn(topology.id, facts).flatMap(({ found, hasList }) =>
+  tracesIn(topology, facts).flatMap(({ found, hasList }) =>
     hasList && placedHosts(topology).has(found.host) ? found : [],
   );
 
@@ -61,7 +64,7 @@ export function reportPeerLists(
   facts: Facts,
   affects: (host: string) => boolean = () => true,
 ): void {
-  const traces = tracesIn(topology.id, facts);
+  const traces = tracesIn(topology, facts);
   const isLed = (host: string): boolean => {
     const own = topology.datacenters.find(({ nodes }) => nodes.some((node) => node.host === host));
     return traces.some(({ found: { agent } }) => agent?.leader && agent.datacenter === own?.name);

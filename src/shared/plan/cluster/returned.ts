@@ -16,6 +16,7 @@ import type { PlanIssue } from '../types.js';
 import { disruptionsOf } from './disruption.js';
 import { formerHosts } from './former-hosts.js';
 import { hasReturned, type Returned, returnedServers, WIPE_HINT } from './gone.js';
+import { lastDataOf } from './last-data.js';
 import { addLeave } from './leaving.js';
 import { reportPeerLists } from './peer-lists.js';
 import { reportSplits, splitsOf } from './split.js';
@@ -25,23 +26,28 @@ import { addRemoval } from './steps.js';
 const disruptingHosts = (topology: Topology, facts: Facts): ReadonlySet<string> =>
   new Set(disruptionsOf(topology, facts).flatMap(({ returned }) => returned.map(({ host }) => host)));
 
+const lastDataHosts = (topology: Topology, facts: Facts): ReadonlySet<string> =>
+  new Set(lastDataOf(topology, facts).flatMap(({ returned }) => returned.map(({ host }) => host)));
+
 /**
  * Reports the returned servers, and any second set of servers, in an apply. One on a host without a node is removed like any former node;
- * a returned server on a node's host blocks the plan, which would mistake it for that node. So does one that disrupts its datacenter.
+ * a returned server on a node's host blocks the plan, which would mistake it for that node. So does one that disrupts its datacenter,
+ * or may have its last data.
  */
 export function reportReturned(builder: PlanBuilder, topology: Topology, facts: Facts): void {
   const placed = placedHosts(topology);
   const disrupting = disruptingHosts(topology, facts);
+  const last = lastDataHosts(topology, facts);
   reportPeerLists(builder, topology, facts);
   reportSplits(builder, splitsOf(topology.id, facts, placed));
-  for (const { gone, facts: found, container } of returnedServers(topology.id, facts)) {
+  for (const { gone, facts: found, container } of returnedServers(topology, facts)) {
     const { host } = found;
     const removed = builder.steps.some(
       (step) =>
         step.host === host && step.action.kind === 'container-remove' && step.action.id === container.id,
     );
     const issue = { host, message: hasReturned(gone) };
-    const blocks = placed.has(host) || disrupting.has(host);
+    const blocks = placed.has(host) || disrupting.has(host) || last.has(host);
     if (removed && !blocks)
       builder.issue({
         ...issue,
@@ -100,7 +106,7 @@ export function addWipe(
     needs: leavesFrom === undefined ? needs : [],
   });
   const volume = volumeOf(returned, node.clusterId);
-  if (volume !== undefined) addVolumeRemoval(lane, volume, 'server');
+  if (volume !== undefined) addVolumeRemoval(lane, facts, volume, 'server');
   return lane.last === undefined ? [] : [lane.last];
 }
 
@@ -132,7 +138,7 @@ const counts = ({ peers, members = [] }: AgentFacts, address: string): boolean =
 
 /**
  * Adds the steps that wipe all returned servers, on any host of the document, after the plan's earlier steps.
- * Those that the cluster may have re-added leave one at a time.
+ * Those that the cluster may have re-added leave one at a time. Those that may have the last data are kept.
  * @param mayHaveRejoined false if the recovered servers have not formed their cluster yet
  * @returns whether there are any
  */
@@ -142,7 +148,7 @@ export function addWipes(
   facts: Facts,
   mayHaveRejoined = true,
 ): boolean {
-  const returned = returnedServers(topology.id, facts);
+  const returned = returnedServers(topology, facts);
   const nodes = desiredNodes(topology);
   const former = formerHosts(topology, facts).map(({ node }) => node);
   const led = nodes.flatMap(({ host }) => {
@@ -154,8 +160,10 @@ export function addWipes(
   });
   const disrupting = disruptingHosts(topology, facts);
   const earlier = lastSteps(builder);
+  const last = lastDataHosts(topology, facts);
+  const wiped = returned.filter((one) => !last.has(one.facts.host));
   let turn = earlier;
-  for (const one of returned) {
+  for (const one of wiped) {
     const { gone, container } = one;
     const { host } = one.facts;
     const placed = nodes.find((node) => node.host === host);
@@ -170,5 +178,5 @@ export function addWipes(
     if (leavesFrom === undefined) addWipe(builder, node, one, undefined, earlier);
     else turn = addWipe(builder, node, one, leavesFrom, turn);
   }
-  return returned.length > 0;
+  return wiped.length > 0;
 }

@@ -143,7 +143,7 @@ function addVolumeChange(
   addRemoval(lane, container, { risk: 'medium' });
   const [started = ''] = addStarts(builder, [work]).values();
   builder.last.set(work.node.host, addQuorum(builder, [work], [started]));
-  if (!keepData && !hasAnonymousData(container)) addVolumeRemoval(lane, from, 'server');
+  if (!keepData && !hasAnonymousData(container)) addVolumeRemoval(lane, work.facts, from, 'server');
   return { ...work, started };
 }
 

@@ -65,7 +65,7 @@ export const changeableWorkdir = (
 
 /** Returns the blocker for a host whose working directory another user can change; none if only root can. */
 export function changeableBlockers(
-  { host, workdir }: DesiredNode,
+  { host, workdir }: Pick<DesiredNode, 'host' | 'workdir'>,
   { workdir: { changeable } }: ReachableFacts,
 ): PlanIssue[] {
   if (changeable === undefined) return [];

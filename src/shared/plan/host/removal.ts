@@ -5,7 +5,7 @@ import type { RemovalOptions } from '../../capabilities/contract/plan.js';
 import { reloadDuePath } from '../../desired/agent-config/settings.js';
 import { entrypointPaths } from '../../desired/entrypoint.js';
 import { verifiedImagePath } from '../../desired/index.js';
-import { CLUSTER_LABEL, NODE_LABEL } from '../../desired/labels.js';
+import { CLUSTER_LABEL, isOwnVolume, NODE_LABEL } from '../../desired/labels.js';
 import { statePath } from '../../desired/paths.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { enableCommands, isManaged } from '../../shell/firewall.js';
@@ -44,8 +44,25 @@ interface Removal extends DestroyOptions {
   readonly destroys?: boolean;
 }
 
-/** Adds the step that deletes a data volume. @param role of its agent; undefined if unknown */
-export function addVolumeRemoval(lane: Lane, name: string, role: Role | undefined): void {
+export const foreignVolume = (name: string, host: string): Message =>
+  msg`The volume ${name} on ${host} does not belong to this cluster, and is kept`;
+
+/**
+ * Adds the step that deletes a data volume, if it is the cluster's. Preflight reads the labels of only one volume
+ * on each host; the step reads those of any other.
+ * @param role of its agent; undefined if unknown
+ */
+export function addVolumeRemoval(
+  lane: Lane,
+  { volume }: ReachableFacts,
+  name: string,
+  role: Role | undefined,
+): void {
+  const { clusterId, host } = lane.node;
+  if (!isOwnVolume(clusterId, name, volume?.name === name ? volume.labels : undefined)) {
+    lane.builder.issue({ severity: 'warning', code: 'data-kept', host, message: foreignVolume(name, host) });
+    return;
+  }
   const contents = {
     server: msg`contains the Raft state, the KV store and the catalog`,
     client: msg`contains the client’s node ID and the services registered through its API`,
@@ -121,7 +138,7 @@ export function removeNode(
         host: node.host,
         message: msg`The data volume ${volume} is kept`,
       });
-    else addVolumeRemoval(lane, volume, own.map(roleOf)[0] ?? options.role);
+    else addVolumeRemoval(lane, facts, volume, own.map(roleOf)[0] ?? options.role);
   }
   addBaselineRemovals(node.clusterId, facts, lane);
   const { state, changeable } = facts.workdir;

@@ -7,7 +7,6 @@ import { msg } from '../../text/index.js';
 import type { SecurePart } from '../../topology/index.js';
 import type { Lane } from '../builder.js';
 import { type Membership, recordedNodes } from '../cluster/former-nodes.js';
-import { recordedGone } from '../cluster/gone.js';
 import type { Facts, HostState, ReachableFacts } from '../facts.js';
 import type { RecordedState } from '../types.js';
 import { digestAt, fileAt } from './files.js';
@@ -90,8 +89,8 @@ function beyondOf({ node, facts }: HostInput): Pick<HostState, 'beyond' | 'dataI
 }
 
 /** Returns the servers declared lost. Every server's host keeps the list, since the hosts that first recorded it may leave. */
-function recordedGoneOn({ node, facts, all }: HostInput): Pick<HostState, 'gone'> {
-  const gone = node.role === 'server' ? recordedGone(node.clusterId, all) : facts.workdir.state?.gone;
+function recordedGoneOn({ node, facts, membership }: HostInput): Pick<HostState, 'gone'> {
+  const gone = node.role === 'server' ? membership.lost : facts.workdir.state?.gone;
   return gone === undefined || gone.length === 0 ? {} : { gone };
 }
 

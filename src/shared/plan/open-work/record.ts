@@ -26,5 +26,7 @@ export interface OpenWork extends WorkDetails, Pick<PastRun, 'run' | 'who' | 'at
   readonly hosts: readonly string[];
   /** The operation's own part is done, and any apply does the rest. */
   readonly onlyApplyLeft?: boolean | undefined;
+  /** The host without a server that alone has this record, which is therefore `unknown`. Never stored. */
+  readonly onlyOn?: string | undefined;
   readonly state: (typeof WORK_STATES)[number];
 }

@@ -5,6 +5,7 @@ import { suggestCommand } from '../../text/actions.js';
 import { type HintAction, type Message, msg, suggest } from '../../text/index.js';
 import { utcText } from '../../text/locale.js';
 import type { PlanIssue } from '../types.js';
+import { checkedArguments } from './arguments.js';
 import { finishes, type Intent, refusedBy, toReport, type WorkSummary } from './rules.js';
 
 interface Description {
@@ -96,10 +97,13 @@ const describe = ({ operation, onlyApplyLeft }: WorkSummary): Description => ({
   ...(onlyApplyLeft && APPLY),
 });
 
-export const unfinishedText = (work: WorkSummary): Message =>
-  work.operation === 'unknown'
+export function unfinishedText(work: WorkSummary): Message {
+  if (work.onlyOn !== undefined)
+    return msg`${work.onlyOn} has a record of an unfinished change that no server’s host confirms, so Raftyard does not act on it`;
+  return work.operation === 'unknown'
     ? msg`a host has a record of an unfinished change that is damaged, or from a newer version of Raftyard`
     : msg`${describe(work).name} is not finished: ${work.who} started it at ${utcText(work.at)}`;
+}
 
 /** Returns the hint that names the command which finishes a change. */
 export function finishHint(work: WorkSummary): Message {
@@ -107,7 +111,10 @@ export function finishHint(work: WorkSummary): Message {
   const abandon = suggest(work.operation === 'recovery' ? 'abandon-recovery' : 'abandon');
   if (finish === undefined) return msg`Check the cluster, then close the record${abandon}.`;
   const [action, command] = finish;
-  const words = ['raftyard', ...command.split(' '), ...(work.arguments ?? [])];
+  const given = checkedArguments(work);
+  if (given === undefined)
+    return msg`Its record has arguments that Raftyard does not write, so someone may have altered it. Check the hosts, then repeat the command that you ran, or abandon the change${abandon}.`;
+  const words = ['raftyard', ...command.split(' '), ...given];
   const isLocked = work.state === 'locked';
   const line = commandLine(isLocked ? [...words, '--break-lock'] : words);
   if (words.includes('--abandon'))

@@ -7,10 +7,12 @@ import type { DesiredContainer } from '../../../../shared/desired/types.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { SERVER_METADATA } from '../../../../shared/plan/cluster/rejoin-age.js';
 import { anonymousCopyOf, nextVolume, REPLACED_DATA } from '../../../../shared/plan/host/data-move.js';
+import { foreignVolume } from '../../../../shared/plan/host/removal.js';
 import { isAnonymousVolume } from '../../../../shared/plan/server-data.js';
 import { msg } from '../../../../shared/text/index.js';
 import { dockerStatus } from '../../../host/docker/errors.js';
 import type { StepContext } from '../context.js';
+import { volumeOwner } from './ownership.js';
 
 type Info = Docker.ContainerInspectInfo;
 
@@ -116,11 +118,20 @@ async function removeUnused(docker: Docker, name: string): Promise<void> {
 }
 
 /** Deletes the data volume of a removed container, if its healthy successor started on a copy of it. */
-export async function removeCopied(docker: Docker, removed: Info, successor: string): Promise<void> {
+export async function removeCopied(
+  { connection, topology, apply }: StepContext,
+  removed: Info,
+  successor: string,
+): Promise<void> {
   const volume = volumeOf(removed);
   if (volume === undefined) return;
+  const docker = await connection.docker();
   const { Config } = await docker.getContainer(successor).inspect();
-  if (Config.Labels?.[COPIED_FROM_LABEL] === volume) await removeUnused(docker, volume);
+  if (Config.Labels?.[COPIED_FROM_LABEL] !== volume) return;
+  const isForeign =
+    !isAnonymousVolume(volume) && (await volumeOwner(docker, topology.id, volume)) === 'other';
+  if (isForeign) apply.notes?.push(foreignVolume(volume, connection.host.name));
+  else await removeUnused(docker, volume);
 }
 
 /**

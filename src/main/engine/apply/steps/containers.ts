@@ -15,6 +15,7 @@ import type { StepResult } from '../scheduler.js';
 import { removeAnonymous, removeCopied } from './carry-data.js';
 import { type OptionsOf, optionsOnHost, withoutRefusedLimit } from './create-options.js';
 import { ignoreNotModified, STOP_SECONDS } from './halt.js';
+import { requireOwnContainer } from './ownership.js';
 import { giveData } from './runtime.js';
 import { restoreSecretCheck } from './secret-check.js';
 
@@ -196,11 +197,13 @@ export async function removeContainer(
     if (successor !== undefined)
       await succeeded(context, action.name, docker.getContainer(successor), successor);
     const container = docker.getContainer(id);
-    const [was] = await allInOrder([container.inspect(), ensureStopped(container)]);
+    const was = await container.inspect();
+    requireOwnContainer(context, was, successor);
+    await ensureStopped(container);
     // v: also remove anonymous volumes; named ones have a separate step.
     await container.remove({ v: true });
     await removeAnonymous(docker, was);
-    if (successor !== undefined) await removeCopied(docker, was, successor);
+    if (successor !== undefined) await removeCopied(context, was, successor);
     return 'done';
   } catch (error) {
     if (dockerStatus(error) === 404) return 'skipped';

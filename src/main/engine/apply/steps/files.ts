@@ -49,7 +49,7 @@ export async function writeFileStep(
 
 /** Writes the host's state file, with its directory. */
 export async function writeRecord(
-  { statePath, state }: Action<'record'>,
+  { statePath, state }: Action<'record' | 'lost-marks-remove'>,
   { connection, run, cutOff }: StepContext,
 ): Promise<StepResult> {
   await writeState(connection, statePath, state, run, cutOff);

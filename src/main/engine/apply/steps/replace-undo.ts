@@ -18,6 +18,7 @@ import { needsCopy, removeEmptyMetadata, volumeOf } from './carry-data.js';
 import { assertRunning, inspectOrNull, UnexplainedExit } from './containers.js';
 import { restoreBackups } from './former-files.js';
 import { haltContainer, ignoreNotModified } from './halt.js';
+import { requireOwnContainer } from './ownership.js';
 import { giveData, ownerOfExisting } from './runtime.js';
 
 /** Final state of the two containers, with a hint if one is known. */
@@ -118,7 +119,10 @@ export async function keepOrRollBack(
       what: msg`it was not rolled back because the newer Consul may have changed the data; the old container is kept as ${backupContainerName(desired.name)}`,
       hint: msg`Fix the problem shown in its log, then apply again. An older Consul may silently ignore this data: to downgrade, restore a snapshot.`,
     };
-  await orNull(docker.getContainer(desired.name).remove({ force: true }));
+  if (now !== null) {
+    requireOwnContainer(context, now);
+    await orNull(docker.getContainer(now.Id).remove({ force: true }));
+  }
   // The old container is started in any case.
   await removeEmptyMetadata(context, was).catch(() => undefined);
   const kept = await restartOldContainer(context, { old, was, desired });
@@ -137,8 +141,10 @@ export async function returnToOriginal(
 ): Promise<Outcome> {
   const docker = await context.connection.docker();
   const successor = await inspectOrNull(docker, desired.name);
-  if (successor !== null && successor.Id !== was.Id)
+  if (successor !== null && successor.Id !== was.Id) {
+    requireOwnContainer(context, successor);
     await docker.getContainer(successor.Id).remove({ force: true });
+  }
   await restartOldContainer(context, { old, was, desired });
   return {
     what: msg`the old container is running again on the original data, and the damaged copy is kept in the volume ${nextVolume(volumeOf(was) ?? '', desired)}`,

@@ -61,7 +61,7 @@ async function backupContainer(
   const container = docker.getContainer(left.Id);
   await ensureStopped(container);
   await container.remove({ v: healthy });
-  if (healthy) await removeCopied(docker, left, oldId);
+  if (healthy) await removeCopied(context, left, oldId);
   else context.output(`the volume ${volumeOf(left) ?? ''} has earlier data, and is kept\n`);
   return null;
 }
@@ -173,7 +173,7 @@ async function replaceNow(
     if (live) await waitForServersHealthy(context, node);
     if (copied && live) {
       await last.old.remove({ v: false });
-      await removeCopied(docker, last.was, desired.name);
+      await removeCopied(context, last.was, desired.name);
     }
     return 'done';
   } catch (error) {

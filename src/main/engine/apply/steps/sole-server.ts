@@ -13,6 +13,7 @@ import { type Action, pollInStep, type StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
 import { ensureStopped } from './containers.js';
 import { ignoreNotModified } from './halt.js';
+import { notOurs, volumeOwner } from './ownership.js';
 import { directoryOf } from './rejoin.js';
 
 /** The server waits `leave_drain_time` (5 s) before it exits. */
@@ -110,14 +111,16 @@ sync
 /** Stops a server and copies its data to another volume. If that fails, the server is started again. @throws RaftyardError command-failed */
 export async function copyData(
   { container: old, mountedAt, volume }: Action<'data-copy'>,
-  { connection }: StepContext,
+  { connection, topology }: StepContext,
 ): Promise<StepResult> {
   const host = connection.host.name;
   try {
-    const container = (await connection.docker()).getContainer(old.id);
+    const docker = await connection.docker();
+    const container = docker.getContainer(old.id);
     const from = await directoryOf(connection, old.name, { container: old.id, mountedAt });
     const to = await directoryOf(connection, old.name, { volume });
     if (from === to) return 'skipped';
+    if ((await volumeOwner(docker, topology.id, volume)) !== 'cluster') throw notOurs(volume, host);
     await ensureStopped(container);
     // Not cancellable: one of the two containers must run in the end.
     const { code, stderr } = await connection.script(COPY, [from, to], { root: true, timeoutMs: COPY_MS });

@@ -7,6 +7,7 @@ import { Regression } from '../../../engine/apply/applications/index.js';
 import { type StateBeforeStop, waitForAgentHealthy } from '../../../engine/apply/gate.js';
 import { LostLog } from '../../../engine/apply/raft-log.js';
 import { assertRunning } from '../../../engine/apply/steps/containers.js';
+import { removeVolume } from '../../../engine/apply/steps/volumes.js';
 import { directoryOf, runOn, writeStage } from '../../../engine/state/adoption-record.js';
 import { dockerError, orNull } from '../../../host/docker/errors.js';
 import { copyFromVolume, copyToVolume } from './data.js';
@@ -153,6 +154,6 @@ export async function handBack(handover: Handover, { before, container, verify }
   }
   await releaseOld(handover);
   await runOn(handover, `rm -f "$home/${SAVED_CONTAINER}"`, [], msg`cannot record the adoption`);
-  await orNull(handover.docker.getVolume(volume).remove());
+  await removeVolume({ name: volume }, handover.context);
   await writeStage(handover, undefined);
 }

@@ -65,6 +65,7 @@ const STEP_PROGRESS: Record<StepKind, Message> = {
   'restart-policy': msg`restoring its restart policy…`,
   'raft-copy': msg`copying its Raft data…`,
   'raft-peers-remove': msg`removing its unread peer list…`,
+  'lost-marks-remove': msg`taking the returned servers back…`,
   'raft-peers': msg`writing its new peer list…`,
   'acl-revoke-again': msg`checking revoked tokens…`,
   'raft-index': msg`checking its data…`,
