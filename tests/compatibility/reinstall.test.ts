@@ -1,9 +1,10 @@
 /** The uutils of Ubuntu, and of the suite `newest`, cannot `install` from a pipe over an existing file. */
 import { expect, it } from 'vitest';
+import { sendInNamespaces } from '../../src/main/probes/from-namespace.js';
 import { watchdogPaths } from '../../src/shared/capabilities/dns/desired/watchdog-control.js';
 import { exportTopology } from '../../src/shared/export/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
-import { firstNodes, rootScript } from '../integration/support.js';
+import { firstNodes, onHost, rootScript } from '../integration/support.js';
 import { at } from '../unit/export/parse.js';
 import { cluster } from './support.js';
 
@@ -13,16 +14,16 @@ const on = cluster({
 });
 
 const document = (): Topology => firstNodes(on.life.plain, 1);
-const onHost = (script: string): Promise<string> => rootScript(on.life.plain, 'docker01', script);
+const asRoot = (script: string): Promise<string> => rootScript(on.life.plain, 'docker01', script);
 
 /** Makes the installed watchdog look like that of an earlier version, and expects that `install` replaces it. */
 async function expectReplacedBy(install: () => Promise<unknown>): Promise<void> {
   const { script, service, unit } = watchdogPaths(on.life.plain.id);
   const state = `cat ${script} ${service}; stat -c %a ${script} ${service}; systemctl is-active ${unit}`;
-  const before = await onHost(state);
-  await onHost(`echo '# An earlier version' >>${script}`);
+  const before = await asRoot(state);
+  await asRoot(`echo '# An earlier version' >>${script}`);
   await install();
-  expect(await onHost(state)).toBe(before);
+  expect(await asRoot(state)).toBe(before);
   await on.life.nothingLeft();
 }
 
@@ -31,7 +32,20 @@ it('deploys a resolver with its watchdog', async () => {
   await on.life.apply();
 }, 600_000);
 
+it('gets an answer to a probe that the host’s dd sends', async () => {
+  const probe = { name: 'consul.service.consul', address: '172.17.0.1', port: 53 };
+  const outcomes = await onHost(on.life.plain, 'docker01', (connection) =>
+    sendInNamespaces(
+      async (script, args) => (await connection.script(script, args)).stdout,
+      new Map(),
+      [probe],
+      5,
+    ),
+  );
+  expect(outcomes).toMatchObject([{ reply: { addresses: [on.life.plain.hosts[0]?.advertise] } }]);
+});
+
 it('installs the watchdog a second time with apply', () => expectReplacedBy(() => on.life.apply()));
 
 it('installs it again with the exported script', () =>
-  expectReplacedBy(() => onHost(at(exportTopology(document(), 'scripts'), 'docker01/consul-dns.sh'))));
+  expectReplacedBy(() => asRoot(at(exportTopology(document(), 'scripts'), 'docker01/consul-dns.sh'))));
