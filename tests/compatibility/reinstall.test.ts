@@ -33,7 +33,7 @@ it('deploys a resolver with its watchdog', async () => {
 }, 600_000);
 
 it('gets an answer to a probe that the host’s dd sends', async () => {
-  const probe = { name: 'consul.service.consul', address: '172.17.0.1', port: 53 };
+  const probe = { host: 'docker01', name: 'consul.service.consul', address: '172.17.0.1', port: 53 };
   const outcomes = await onHost(on.life.plain, 'docker01', (connection) =>
     sendInNamespaces(
       async (script, args) => (await connection.script(script, args)).stdout,
