@@ -1,7 +1,7 @@
 /** The recorded clusters of tests/fixtures/deployed-by, as inputs of the planner. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { FORMER_REGISTRAR_IMAGE } from '../../../src/shared/capabilities/registrar/desired/image.js';
+import { FORMER_REGISTRAR_IMAGES } from '../../../src/shared/capabilities/registrar/desired/image.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import type { PlanOptions } from '../../../src/shared/plan/index.js';
@@ -18,11 +18,11 @@ export interface RecordedCluster {
   readonly options: PlanOptions;
 }
 
-/** The recorded facts describe the registrar's former image. Preflight now reads these only on a host that cannot get the current one. */
+/** The recorded facts describe a former image of the registrar. Preflight now reads these only on a host that cannot get the current one. */
 export const withFormerImage = (facts: Facts): Facts =>
   changed(facts, ({ registrar }) =>
-    registrar?.container?.image === FORMER_REGISTRAR_IMAGE
-      ? { registrar: { ...registrar, formerImage: 'offline' } }
+    registrar?.container !== undefined && FORMER_REGISTRAR_IMAGES.includes(registrar.container.image)
+      ? { registrar: { ...registrar, formerImage: 'offline', formerReference: registrar.container.image } }
       : {},
   );
 

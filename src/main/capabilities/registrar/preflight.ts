@@ -7,6 +7,7 @@ import {
 import { drainFiles } from '../../../shared/capabilities/registrar/desired/drain.js';
 import {
   FORMER_REGISTRAR_IMAGE,
+  FORMER_REGISTRAR_IMAGES,
   registrarImage,
 } from '../../../shared/capabilities/registrar/desired/image.js';
 import { drainUnit, registrarName } from '../../../shared/capabilities/registrar/desired/paths.js';
@@ -63,21 +64,24 @@ const needsUnit = ({ facts }: InspectedHost, node: DesiredNode): boolean =>
   (digestAt(facts, drainUnit(node.clusterId).link) === undefined ||
     drainFiles(node).some(({ path, content }) => digestAt(facts, path) !== sha256Hex(content)));
 
-/** Returns why a host uses the former default image; undefined if it does not. @throws Docker's errors */
-async function whyFormerImage(
+/** Returns which former default image a host uses, and why; undefined if it uses none. @throws Docker's errors */
+async function formerImageOf(
   { docker }: Engine,
   { topology, facts }: InspectedHost,
   current: Pick<Topology, 'image' | 'pull'>,
-): Promise<RegistrarFacts['formerImage']> {
+): Promise<Required<Pick<RegistrarFacts, 'formerImage' | 'formerReference'>> | undefined> {
   if (topology.registerContainers?.image !== undefined) return undefined;
   const has = async (image: string): Promise<boolean> =>
     (await orNull(docker.getImage(image).inspect())) !== null;
   if (await has(current.image)) return undefined;
   // Node.js 24 has no images for 32-bit ARM. Such an engine can also run on a 64-bit kernel.
-  if (facts.os.architecture.startsWith('arm') && (await docker.version()).Arch === 'arm') return 'platform';
-  if (!(await has(FORMER_REGISTRAR_IMAGE))) return undefined;
+  if (facts.os.architecture.startsWith('arm') && (await docker.version()).Arch === 'arm')
+    return { formerImage: 'platform', formerReference: FORMER_REGISTRAR_IMAGE };
+  const present = await Promise.all(FORMER_REGISTRAR_IMAGES.map(has));
+  const formerReference = FORMER_REGISTRAR_IMAGES.find((_, index) => present[index]);
+  if (formerReference === undefined) return undefined;
   const answer = await pullable(docker, desiredImage(current).from, registryFor(current, {}));
-  return answer.pullable === true ? undefined : 'offline';
+  return answer.pullable === true ? undefined : { formerImage: 'offline', formerReference };
 }
 
 /** Returns the facts of a host's registrar; no key if it has none and needs none. @throws Docker's errors */
@@ -88,8 +92,8 @@ export async function registrarFacts(host: InspectedHost): Promise<{ readonly re
   const found = await containerOf(engine, topology.id);
   if (current === undefined || node === undefined)
     return found.container === undefined ? {} : { registrar: found };
-  const formerImage = await whyFormerImage(engine, host, current);
-  const wanted = formerImage === undefined ? current : { ...current, image: FORMER_REGISTRAR_IMAGE };
+  const former = await formerImageOf(engine, host, current);
+  const wanted = former === undefined ? current : { ...current, image: former.formerReference };
   const program = sha256Hex(readRegistrarProgram());
   const { labels } = registrarContainer(node, {
     image: wanted.image,
@@ -107,7 +111,7 @@ export async function registrarFacts(host: InspectedHost): Promise<{ readonly re
       ...found,
       ...image,
       ...running,
-      ...(formerImage && { formerImage }),
+      ...former,
       ...(needsUnit(host, node) && { needsUnit: true }),
       program,
     },

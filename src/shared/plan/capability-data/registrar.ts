@@ -9,10 +9,12 @@ export interface RegistrarFacts extends CompanionImageFacts {
   /** The container with the registrar's name; absent if there is none. */
   readonly container?: CompanionFacts;
   /**
-   * Why the host uses the former default image, which the facts about the image then describe. `offline`: it has only that one, and no
+   * Why the host uses a former default image, which the facts about the image then describe. `offline`: it has only such images, and no
    * registry offers it the current one. `platform`: the current one does not exist for its processor.
    */
   readonly formerImage?: 'offline' | 'platform';
+  /** Which former image that is; absent: the first default. */
+  readonly formerReference?: string;
   /** SHA-256 of the program that this Raftyard installs; absent if the host needs none. */
   readonly program?: string;
   /** Set if the host has systemd, and the unit that this Raftyard installs is missing, disabled or different. */

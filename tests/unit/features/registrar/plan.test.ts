@@ -157,6 +157,27 @@ describe('the image of a registrar', () => {
     ]);
   });
 
+  it('stays the one that each offline host has, also if the document pins it', () => {
+    const formerReference = 'node:24.22.0-alpine3.24';
+    const notes = (plan: Plan) =>
+      renderMessages(plan.issues).flatMap(({ code, message }) =>
+        code === 'registrar-image-old' ? message : [],
+      );
+    const facts = onSecond(
+      (found) => ({ ...found, image: IMAGE, formerImage: 'offline', formerReference }),
+      running(on),
+    );
+    const plan = planApply(on, facts);
+    expect(stepsOfKind(plan, 'registrar-run')[1]?.action).toMatchObject({
+      container: { image: formerReference },
+    });
+    expect(notes(plan)).toEqual([expect.stringContaining(`keeps ${formerReference} on docker02`)]);
+    const pinned = { ...on, registerContainers: { image: `${formerReference}@${DIGEST}` } };
+    expect(notes(planApply(pinned, STARTED))).toEqual([
+      expect.stringContaining(`registrar on ${formerReference}`),
+    ]);
+  });
+
   it('is the former one on a processor that the current one does not support', () => {
     const facts = onSecond((found) => ({ ...found, formerImage: 'platform' }), running(on));
     expect(stepsOfKind(planApply(on, facts), 'image-pull').map(({ action }) => action)).toEqual(

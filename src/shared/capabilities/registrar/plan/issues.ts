@@ -1,13 +1,14 @@
 /** Confirmations and warnings that a plan shows before it starts registrars. */
 import { desiredImage } from '../../../desired/image.js';
 import type { DesiredNode } from '../../../desired/types.js';
+import { groupBy } from '../../../group-by.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import type { PlanIssue } from '../../../plan/types.js';
 import { type Message, msg, nameList, suggest } from '../../../text/index.js';
 import type { Topology } from '../../../topology/types.js';
 import { parseImage, withoutDigest } from '../../../values/index.js';
 import { firstWith, has } from '../../../versions/index.js';
-import { FORMER_REGISTRAR_IMAGE, REGISTRAR_IMAGE } from '../desired/image.js';
+import { FORMER_REGISTRAR_IMAGES, REGISTRAR_IMAGE } from '../desired/image.js';
 import { registrarName } from '../desired/paths.js';
 import { ownRegistrar } from './removal.js';
 
@@ -66,22 +67,24 @@ export function imageIssues(wanted: Pick<Topology, 'image' | 'pull'>): readonly 
   ];
 }
 
-/** Returns the note on registrars that keep the former default image. @param offline the hosts that cannot get the current one */
-export function oldImageIssues(image: string, offline: readonly string[]): readonly PlanIssue[] {
+/** Returns the notes on registrars that keep a former default image. @param offline the hosts that cannot get the current one */
+export function oldImageIssues(
+  image: string,
+  offline: readonly { readonly host: string; readonly image: string }[],
+): readonly PlanIssue[] {
   const note = { severity: 'note', code: 'registrar-image-old' } as const;
   if (offline.length > 0)
-    return [
-      {
-        ...note,
-        message: msg`The registrar keeps ${FORMER_REGISTRAR_IMAGE} on ${nameList(offline)}, because Docker could not confirm that it can pull ${REGISTRAR_IMAGE}.`,
-        hint: msg`To update it, pull the new image on these hosts, or load a saved image${suggest('image-archive')}.`,
-      },
-    ];
-  if (withoutDigest(image) !== FORMER_REGISTRAR_IMAGE) return [];
+    return [...groupBy(offline, (one) => one.image)].map(([kept, hosts]) => ({
+      ...note,
+      message: msg`The registrar keeps ${kept} on ${nameList(hosts.map(({ host }) => host))}, because Docker could not confirm that it can pull ${REGISTRAR_IMAGE}.`,
+      hint: msg`To update it, pull the new image on these hosts, or load a saved image${suggest('image-archive')}.`,
+    }));
+  const named = withoutDigest(image);
+  if (!FORMER_REGISTRAR_IMAGES.includes(named)) return [];
   return [
     {
       ...note,
-      message: msg`The document keeps the registrar on ${FORMER_REGISTRAR_IMAGE}, and the default is now ${REGISTRAR_IMAGE}.`,
+      message: msg`The document keeps the registrar on ${named}, and the default is now ${REGISTRAR_IMAGE}.`,
       hint: msg`To update it, remove registerContainers.image. You can then pin the new image.`,
     },
   ];

@@ -54,13 +54,15 @@ interface Need extends Pick<NodeWork, 'node' | 'facts'> {
 const isInArchive = ({ archive, archiveKnown }: Draft['options']): boolean =>
   archive === true && archiveKnown?.registrar === true;
 
+const formerOf = ({ registrar }: NodeWork['facts']): string =>
+  registrar?.formerReference ?? FORMER_REGISTRAR_IMAGE;
+
 /** Returns the changes that a host's registrar needs; undefined if it matches the document. */
 function needOf({ topology, options }: Draft, current: Wanted, { node, facts }: NodeWork): Need | undefined {
   const paths = registrarPaths(node.workdir);
   const { program = '', image, formerImage, needsUnit } = facts.registrar ?? {};
   const loadsCurrent = formerImage === 'offline' && isInArchive(options);
-  const wanted =
-    formerImage === undefined || loadsCurrent ? current : { ...current, image: FORMER_REGISTRAR_IMAGE };
+  const wanted = formerImage === undefined || loadsCurrent ? current : { ...current, image: formerOf(facts) };
   const template = settingsTemplate(topology, node);
   const container = registrarContainer(node, { image: wanted.image, program, template });
   const existing = ownRegistrar(node, facts);
@@ -182,7 +184,9 @@ export function addRegistrars(
   });
   const archive = isInArchive(options);
   const offline = nodeWorkOf(draft).flatMap(({ facts }) =>
-    facts.registrar?.formerImage === 'offline' && !archive ? facts.host : [],
+    facts.registrar?.formerImage === 'offline' && !archive
+      ? { host: facts.host, image: formerOf(facts) }
+      : [],
   );
   for (const issue of oldImageIssues(wanted.image, offline)) builder.issue(issue);
   if (changes.length === 0) return;
