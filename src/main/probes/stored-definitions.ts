@@ -50,7 +50,7 @@ for file in $(grep -l agent /proc/[0-9]*/cmdline 2>/dev/null); do
     echo node-id
   fi
   exec 2>/dev/null
-  ${printFields('""')}
+  ${printFields('""?')}
   stat -c '%n:"Modified":%Y' "$dir"/checks/state/*
   find "$dir/checks/state" -type f -newer "$proc" | sed 's/$/:"New":1/'
   exit 0
@@ -67,16 +67,19 @@ ${printFields(STRING)} 2>/dev/null
 
 const LINE = /^.*?\/((?:services|checks|checks\/state)\/[0-9a-f]+):"(\w+)":(.*)$/;
 
-const toMs = (nanoseconds: string | number | undefined): number | undefined =>
+/** All that {@link SCRIPT} prints of a token. It takes the first place, which the key `Token` of a service's metadata would otherwise get. */
+const WITHHELD = '"';
+
+const toMs = (nanoseconds: string | number | null | undefined): number | undefined =>
   Number(nanoseconds) / 1e6 || undefined;
 
 function parse(output: string): Stored {
-  const files = new Map<string, Record<string, string | number>>();
+  const files = new Map<string, Record<string, string | number | null>>();
   for (const line of output.split('\n')) {
     const [, file, field = '', value = ''] = LINE.exec(line) ?? [];
     // The first occurrence counts: later ones belong to nested objects.
     if (file !== undefined && value !== '0')
-      files.set(file, { [field]: JSON.parse(value), ...files.get(file) });
+      files.set(file, { [field]: value === WITHHELD ? null : JSON.parse(value), ...files.get(file) });
   }
   const services = new Map<string, Registration>();
   const checks = new Map<string, Registration>();

@@ -6,11 +6,12 @@ const FIELDS = [
   '{{.Name}}',
   '{{.State.Running}}',
   '{{.State.Status}} {{.HostConfig.RestartPolicy.Name}} {{.State.ExitCode}} {{if .State.Error}}error{{end}}',
-  OWN_LABELS.map((label) => `{{index .Config.Labels "${label}"}}`).join(' '),
+  // `urlquery` keeps each label within its word and line.
+  OWN_LABELS.map((label) => `{{urlquery (index .Config.Labels "${label}")}}`).join(' '),
 ];
 
 const SELECT =
-  '!index($4, cluster) && ($2 == "true" || $3 ~ /^exited (always|on-failure [^0]|unless-stopped .* error)/) { print substr($1, 2) }';
+  '!index(" " $4 " ", " " cluster " ") && ($2 == "true" || $3 ~ /^exited (always|on-failure [^0]|unless-stopped .* error)/) { print substr($1, 2) }';
 
 /** Defines `is_busy`, which also succeeds if Docker does not answer. */
 export const busyFunction = (

@@ -30,6 +30,7 @@ const report = (failure: keyof typeof RESTART_FAILURES): string =>
 
 const label = (name: string): string => `index .Config.Labels "${name}"`;
 
+/** Labels, names of networks and aliases of links can contain any character. `urlquery` keeps each within its word, field and line. */
 const FIELDS = [
   '{{.ID}}',
   '{{.Name}}',
@@ -38,9 +39,11 @@ const FIELDS = [
   `{{if ${label(CLUSTER_LABEL)}}}agent{{else if ${label('raftyard.resolver')}}}resolver{{else if ${label('raftyard.registrar')}}}registrar` +
     // An orchestrator replaces its containers by others.
     `{{else if or (${label('com.docker.swarm.task.id')}) (${label('io.kubernetes.pod.uid')}) (${label('com.hashicorp.nomad.alloc_id')})}}task{{else}}app{{end}}`,
-  '{{.HostConfig.NetworkMode}} {{.HostConfig.PidMode}} {{.HostConfig.IpcMode}}',
-  '{{range .HostConfig.Links}}{{.}} {{end}}{{range .HostConfig.VolumesFrom}}{{.}} {{end}}{{range .NetworkSettings.Networks}}{{range .Links}}{{.}} {{end}}{{end}}',
-  ...['project', 'service', 'depends_on'].map((key) => `{{${label(`com.docker.compose.${key}`)}}}`),
+  '{{urlquery .HostConfig.NetworkMode}} {{urlquery .HostConfig.PidMode}} {{urlquery .HostConfig.IpcMode}}',
+  '{{range .HostConfig.Links}}{{urlquery .}} {{end}}{{range .HostConfig.VolumesFrom}}{{urlquery .}} {{end}}{{range .NetworkSettings.Networks}}{{range .Links}}{{urlquery .}} {{end}}{{end}}',
+  ...['project', 'service', 'depends_on'].map(
+    (key) => `{{urlquery (${label(`com.docker.compose.${key}`)})}}`,
+  ),
 ];
 
 /** Turns {@link FIELDS}, newest container first, into the lines of {@link RESTART_RECORD}. */
@@ -58,6 +61,7 @@ function depth(i,  list, k, below) {
   return known[i]
 }
 $3 ~ /^(running|paused|restarting)$/ && $5 != "task" {
+  gsub(/%2C/, ","); gsub(/%2F/, "/"); gsub(/%3A/, ":")
   n++; id[n] = $1; name[n] = substr($2, 2); state[n] = $3; kind[n] = $5
   modes[n] = $6; links[n] = $7; project[n] = $8; service[n] = $9; compose[n] = $10
 }

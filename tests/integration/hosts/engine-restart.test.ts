@@ -80,7 +80,8 @@ it(
       app('tunneled', '--network container:vpn --restart always'),
       app('linked', '--link vpn:gateway --restart unless-stopped'),
       app('backup', '--volumes-from linked:ro'),
-      app('frozen'),
+      `docker create --name old --entrypoint true ${CONSUL}`,
+      app('frozen', `-l 'com.docker.compose.depends_on=\n1|/old|running|false|app|||||'`),
       `until [ "$(grep -c start ${LOG}/all)" = 8 ]; do sleep 1; done`,
       `docker pause frozen; : >${LOG}/all; touch ${LOG}/broken`,
     );
@@ -93,7 +94,12 @@ it(
     const { steps } = await planFor(topology);
     expect(steps.map(({ id }) => id)).toContain(`${HOST}/engine-resume/1`);
     const running = ['front', 'db', 'vpn', 'tunneled', 'linked', 'backup'].map((name) => [name, 'running']);
-    expect(await states()).toEqual({ ...Object.fromEntries(running), frozen: 'paused', broken: 'exited' });
+    expect(await states()).toEqual({
+      ...Object.fromEntries(running),
+      frozen: 'paused',
+      broken: 'exited',
+      old: 'created',
+    });
     const log = (await sh(`cat ${LOG}/all`)).split('\n');
     for (const [needed, dependent] of [
       ['db', 'front'],

@@ -1,4 +1,5 @@
 /** Keeps every operation but a recovery from starting a server that would read a `peers.json`. */
+import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { FINISH_OR_ABANDON, hasUnreadList } from '../../../shared/plan/cluster/peer-lists.js';
 import type { ContainerFacts } from '../../../shared/plan/facts.js';
@@ -13,7 +14,7 @@ for root in "\${own:-/var/lib/docker}" /var/snap/docker/common/var-lib-docker; d
   for volume in "$root"/volumes/*; do
     [ -e "$volume/_data/raft/peers.json" ] && [ -e "$volume/_data/raft/peers.info" ] || continue
     for one in "$root"/containers/*; do
-      grep -sF -- "$1" "$one/config.v2.json" | grep -qF -- "\${volume##*/}" &&
+      grep -sF -- "\\"${CLUSTER_LABEL}\\":\\"$1\\"" "$one/config.v2.json" | grep -qF -- "\${volume##*/}" &&
         grep -q '"Name":"always"' "$one/hostconfig.json" && echo "$volume/_data/raft/peers.json"
     done
   done

@@ -77,10 +77,15 @@ stays() {
   return 1
 }`;
 
-/** Edits the layout that `writeStage` gives the record. A sole server's log is not that of the volume after a copy. */
-const STAGE = `has() { grep -q "^ *$1" record.json; }
+/**
+ * Reads and edits the layout that `writeStage` gives the record. Only the indentation tells its own keys from those of a service's
+ * metadata. A sole server's log is not that of the volume after a copy.
+ */
+const STAGE = `at_stage() { grep -q "^  \\"stage\\": \\"$1\\"" record.json; }
+sole() { sed -n '/^  "sole": {/,/^  }/p' record.json; }
+sole_has() { sole | grep -qF "$1"; }
 set_stage() {
-  has '"damaged": ' && drop= || drop='/^  "sole": {/,/^  }/d'
+  sole_has '"damaged": ' && drop= || drop='/^  "sole": {/,/^  }/d'
   sed -e "s/^  \\"stage\\": .*/  \\"stage\\": \\"$1\\",/" -e "$drop" record.json >record.new &&
     { sync record.new || sync; } && mv record.new record.json && { sync . || sync; }
 }`;
@@ -122,7 +127,7 @@ run_old() {
   ${call(BLOCK_BOLT, dataDir)} || return
   stays old_state start_old
   failed=$?
-  [ $failed = 0 ] || has '"damaged": ' || [ ! -s ${SAVED_CONTAINER} ] || { leave_old && run_own; return; }
+  [ $failed = 0 ] || sole_has '"damaged": ' || [ ! -s ${SAVED_CONTAINER} ] || { leave_old && run_own; return; }
   ${old.settle}
   [ $failed = 0 ] || { ${old.start}; ${old.settle}; false; }
 }
@@ -139,17 +144,17 @@ run_own() {
 keep_own() {
   [ -n "$(own --filter status=running --filter status=restarting)" ] && stays own_state : && run_own
 }
-has_log() { ! has '"file": ' || grep -qF "\\"$(${call(IDENTIFY)} "$volume")\\"" record.json; }
+has_log() { ! sole_has '"file": ' || sole_has "\\"file\\": \\"$(${call(IDENTIFY)} "$volume")\\""; }
 
 take_over() {
-  if has '"stage": "original"'; then
+  if at_stage original; then
     case $old in
     valid) run_old ;;
     damaged) leave_old && run_own ;;
     esac
-  elif has '"stage": "copied"' && find_volume; then
-    if has '"damaged": '; then
-      kept=$data/$(grep '^ *"damaged": ' record.json | grep -o 'raftyard-damaged-[0-9TZ]*')
+  elif at_stage copied && find_volume; then
+    if sole_has '"damaged": '; then
+      kept=$data/$(sole | grep -o 'raftyard-damaged-[0-9TZ]*' | tail -n 1)
       [ "$old" = valid ] && remove_own && ${call(KEEP_COPY)} "$volume" "$kept" && set_stage original && run_old
     elif keep_own; then
       :
@@ -162,7 +167,7 @@ take_over() {
 }
 
 is_alive() { renewed=$(stat -c %Y "$lease" 2>/dev/null) && [ $(($(date +%s) - renewed)) -le ${LEASE_SECONDS} ]; }
-needs_docker() { ${origin.form === 'container' ? ':' : `has '"stage": "copied"'`}; }
+needs_docker() { ${origin.form === 'container' ? ':' : 'at_stage copied'}; }
 cd "$home" && exec 9<. || exit 1
 while :; do
   while [ -e ${WATCHED} ] && is_alive; do sleep 0.5; done
