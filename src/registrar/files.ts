@@ -16,6 +16,7 @@ const RULES: Readonly<Record<keyof RegistrarSettings, (value: unknown) => boolea
   allowedNames: (value) => value === undefined || (Array.isArray(value) && value.every(isText)),
   labelsOnly: (value) => value === undefined || value === true,
   fastChecks: (value) => value === undefined || value === true,
+  checkOutput: (value) => value === undefined || value === true,
   dockerSocket: isText,
   statusFile: isText,
 };

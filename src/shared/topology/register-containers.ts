@@ -16,6 +16,8 @@ export interface RegisterContainers {
   readonly variables?: boolean;
   /** Whether HTTP and gRPC checks default to an interval and a timeout of 5 seconds; absent: they do not. */
   readonly fastChecks?: boolean;
+  /** Whether HTTP checks store the body of the response; absent: they do not. */
+  readonly checkOutput?: boolean;
 }
 
 /** Accepts the names that a label can give. They are safe inside an ACL rule. */
@@ -53,6 +55,12 @@ export const registrarOptions = z.strictObject({
     .describe(
       'Give HTTP and gRPC checks an interval and a timeout of 5 seconds instead of 10, unless labels set them. A hung container then leaves DNS in about 10 seconds. This is on by default with `defaults: 2`.',
     ),
+  checkOutput: z
+    .boolean()
+    .optional()
+    .describe(
+      'Store the response body of HTTP checks in their output. A container can then read the loopback services of its host, by redirecting its check to them. This is off by default.',
+    ),
 });
 
 /** Not a union, which would hide validation errors inside the mapping. */
@@ -71,8 +79,8 @@ export const registerContainersSetting = custom({
   schema: registerContainers.meta({ type: ['boolean', 'object'] }),
   read(written): RegisterContainers | undefined {
     if (written === undefined) return undefined;
-    const { services, image, variables, fastChecks } = written;
-    return defined({ services, image, variables, fastChecks });
+    const { services, image, variables, fastChecks, checkOutput } = written;
+    return defined({ services, image, variables, fastChecks, checkOutput });
   },
   write: (settings) => (Object.keys(settings).length === 0 ? true : settings),
   section: 'containers',

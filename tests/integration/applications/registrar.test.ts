@@ -20,8 +20,9 @@ import {
 } from '../../../src/shared/capabilities/registrar/desired/image.js';
 import { registrarName } from '../../../src/shared/capabilities/registrar/desired/paths.js';
 import { MANAGEMENT_TOKEN } from '../../../src/shared/desired/index.js';
+import { responseHint } from '../../../src/shared/live/check-response.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
-import { renderMessages } from '../../../src/shared/text/index.js';
+import { english, renderMessages } from '../../../src/shared/text/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';
 import { remoteEngines } from '../compose.js';
@@ -148,6 +149,16 @@ const run = (host: string, name: string, options: string): Promise<string> =>
 const curl = (host: string, token: string, args: string): Promise<string> =>
   on(host, `curl -s -H 'X-Consul-Token: ${token}' ${args.replace('/v1', '127.0.0.1:8500/v1')}`);
 
+/** A server that only its host can reach, and its page. */
+const PRIVATE = '127.0.0.1:18099';
+const MARKER = 'for-this-host-only';
+
+/** Returns the check of the service `nosy` in a list that anyone can read without a token. */
+async function nosyCheck(path: string): Promise<unknown> {
+  const checks = Object.values<{ ServiceName: string }>(JSON.parse(await curl('docker02', '', path)));
+  return checks.find(({ ServiceName }) => ServiceName === 'nosy');
+}
+
 const said = ({ issues }: Plan, wanted: string): string[] =>
   renderMessages(issues).flatMap(({ code, host, message }) => (code === wanted ? `${host}: ${message}` : []));
 
@@ -229,6 +240,30 @@ describe('a container with an hourly check', () => {
       expect(await resolved('slow')).toEqual(instances);
     }
     await on('docker02', 'docker rm -f slow');
+  }, 120_000);
+});
+
+describe('a container that redirects its check to a loopback service of its host', () => {
+  it('stays in DNS, and cannot read the response in the check’s output', async () => {
+    const redirect = `require('http').createServer((_, page) => page.writeHead(302, { Location: 'http://${PRIVATE}/' }).end()).listen(8080)`;
+    const serve = `echo ${MARKER} >/tmp/index.html; exec httpd -f -p ${PRIVATE} -h /tmp`;
+    const labels = [
+      'SERVICE_NAME=nosy',
+      'SERVICE_CHECK_HTTP=/health',
+      'SERVICE_CHECK_INTERVAL=1s',
+      'SERVICE_CHECK_OUTPUT_MAX_SIZE=4096',
+    ].map((label) => `-l ${label}`);
+    await on(
+      'docker02',
+      `docker run -d --init --name private --net host --entrypoint sh ${CONSUL} -c '${serve}'
+       docker run -d --init --name nosy --user 65534 --cap-drop ALL -p 8088:8080 ${labels.join(' ')} ${REGISTRAR_IMAGE} node -e "${redirect}"`,
+    );
+    await resolvesTo('nosy', [`${addressOf('docker02')}:8088`]);
+    const output = `HTTP GET http://${addressOf('docker02')}:8088/health: 200 OK Output: \n`;
+    for (const path of ['/v1/agent/checks', '/v1/health/checks/nosy'])
+      expect(await nosyCheck(path)).toMatchObject({ Status: 'passing', Output: output });
+    const [, command = ''] = english(responseHint({ name: 'HTTP check', output }) ?? '').split('`');
+    expect(await on('docker02', command)).toContain(MARKER);
   }, 120_000);
 });
 
@@ -327,7 +362,10 @@ describe('a registrar', () => {
     await run('docker02', 'api', '-p 8081:80 -l SERVICE_NAME=api');
     await resolvesTo('api', [`${addressOf('docker02')}:8081`]);
     await resolvesTo('wiki', [`${addressOf('docker02')}:8089`]);
-    topology = { ...topology, registerContainers: { services: ['web', 'late', 'wiki'], variables: false } };
+    topology = {
+      ...topology,
+      registerContainers: { services: ['web', 'late', 'wiki', 'nosy'], variables: false, checkOutput: true },
+    };
     const plan = await apply();
     expect(said(plan, 'registrations-end')).toEqual([
       'docker02: These registrations will end: api as api, early as wiki.',
@@ -351,6 +389,13 @@ describe('a registrar', () => {
       ).toContain('Permission denied');
     expect(await changesLeft(topology, secrets)).toBe(0);
   }, 300_000);
+
+  it('stores the responses of checks once the document has checkOutput', async () => {
+    await expect
+      .poll(() => nosyCheck('/v1/agent/checks'), { timeout: 30_000 })
+      .toMatchObject({ Status: 'passing', Output: expect.stringContaining(MARKER) });
+    await on('docker02', 'docker rm -f nosy private');
+  });
 
   it('works with its new token after acl-reset', async () => {
     const before = secrets.value(registrarToken('node2'));

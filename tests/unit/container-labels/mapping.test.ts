@@ -261,7 +261,7 @@ describe('checks', () => {
   it.each<[Record<string, string>, object]>([
     [
       { HTTP: '/up', TCP: '1', TTL: '5s' },
-      { Name: 'HTTP check', HTTP: 'http://[fd00::1]:8080/up', ...every },
+      { Name: 'HTTP check', HTTP: 'http://[fd00::1]:8080/up', OutputMaxSize: 1, ...every },
     ],
     [
       { HTTPS: '/', HTTPS_METHOD: 'head', TLS_SKIP_VERIFY: 'true', INTERVAL: '3s', TIMEOUT: '1s' },
@@ -270,6 +270,7 @@ describe('checks', () => {
         HTTP: 'https://[fd00::1]:8080/',
         Method: 'HEAD',
         TLSSkipVerify: true,
+        OutputMaxSize: 1,
         Interval: '3s',
         Timeout: '1s',
       },

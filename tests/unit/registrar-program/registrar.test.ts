@@ -441,9 +441,23 @@ describe.skipIf(process.platform === 'win32')('the registrar', () => {
       await start();
       expect(agent.writes).toEqual([]);
     });
+
+    it('registers a passing HTTP check that stores bodies again, without removing it', async () => {
+      configure({ checkOutput: true });
+      engine.put(checked({ SERVICE_CHECK_HTTP: '/' }));
+      await start();
+      report('passing');
+      await pass();
+      await stop();
+      agent.writes.length = 0;
+      configure();
+      await start();
+      expect([check(), agent.writes]).toEqual([['10s', 'passing'], ['register a']]);
+    });
   });
 
   it.each([
+    { checkOutput: 'false' },
     { address: 'host.example' },
     { agent: '127.0.0.1:8500' },
     { token: 'a\nb' },

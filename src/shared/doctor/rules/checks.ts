@@ -1,6 +1,7 @@
 /** Why health checks fail. */
 
 import { groupBy } from '../../group-by.js';
+import { responseHint } from '../../live/check-response.js';
 import { type ObservedCheck, type ObservedInstance, SERF } from '../../live/index.js';
 import { isMaintenanceCheck } from '../../live/maintenance.js';
 import { visibleIn } from '../../reading.js';
@@ -8,7 +9,7 @@ import { firstOf, type Message, msg } from '../../text/index.js';
 import { addressOf, endpoint, isLoopback, parseEndpoint, sameAddress } from '../../values/index.js';
 import { isMissed } from '../catalog/callers.js';
 import { answersCheck, instancesIn } from '../catalog/view.js';
-import type { FindingCode } from '../codes.js';
+import { CODES, type FindingCode } from '../codes.js';
 import { listeningElsewhere } from '../paths/connect.js';
 import { Network } from '../paths/network.js';
 import { type Case, type Cause, type CauseRule, observed } from './case.js';
@@ -254,8 +255,11 @@ function causesIn(c: Case, datacenter: string, checks: readonly ObservedCheck[],
     const elsewhere = verdict.code === 'service-down' ? whyRefused(c, group[0].check) : undefined;
     const found = elsewhere === undefined ? text : msg`${text}: ${elsewhere}`;
     const affected = service === '' ? servicesOn(c, datacenter, nodes) : [];
+    const response = responseHint(group[0].check);
+    const isAboutResponse = verdict.code === 'service-down' || verdict.code === 'check-rejected';
     return {
       ...verdict,
+      ...(response && isAboutResponse && { next: msg`${CODES[verdict.code].next} ${response}` }),
       mayBeIntended:
         group.every(({ instance }) => instance && isDispensable(instance, around)) && !isMissed(c, [service]),
       datacenter,

@@ -4,7 +4,7 @@ import { groupBy } from '../../group-by.js';
 import { LEADERLESS } from '../../live/status.js';
 import type { LiveProblem, LiveProblemCode } from '../../live/types.js';
 import { causeOf, type Message, msg, namesOr } from '../../text/index.js';
-import type { FindingCode } from '../codes.js';
+import { CODES, type FindingCode } from '../codes.js';
 import {
   type Cause,
   type CauseRule,
@@ -162,7 +162,7 @@ const failingChecks: CauseRule<LiveCase> = (c) => {
     ({ datacenter, service, node }) => `${datacenter}/${service ?? `/${node}`}`,
   );
   return [...groups.values()].map((checks) => {
-    const [{ service }] = checks;
+    const [{ service, hint }] = checks;
     const [own, nodes] = [new Set(checks), [...new Set(checks.map(({ node = '' }) => node))]];
     const where = namesOr(nodes, msg`${nodes.length} nodes`);
     return {
@@ -174,6 +174,7 @@ const failingChecks: CauseRule<LiveCase> = (c) => {
         service === undefined
           ? msg`a health check of ${where} is failing`
           : msg`service ${service} is failing its health check on ${where}`,
+      ...(hint && { next: msg`${CODES['service-down'].next} ${hint}` }),
       explains: (problem) => own.has(problem),
     };
   });

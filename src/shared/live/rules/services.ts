@@ -2,6 +2,7 @@
 import { groupBy } from '../../group-by.js';
 import type { Reading } from '../../reading.js';
 import { because, type Message, msg, suggest } from '../../text/index.js';
+import { responseHint } from '../check-response.js';
 import { isPending, PENDING } from '../evidence.js';
 import { SERF } from '../lookup.js';
 import { isMaintenanceCheck, maintenanceOf } from '../maintenance.js';
@@ -31,6 +32,7 @@ function checkProblem(datacenter: string, check: ObservedCheck): LiveProblem[] {
           'check-critical',
           { ...place, service },
           because(msg`service ${which} on ${node} is critical: ${name}`, detail),
+          responseHint(check),
         )
       : problem(
           'service-maintenance',

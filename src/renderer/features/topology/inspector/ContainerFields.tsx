@@ -37,8 +37,8 @@ export function RegistrarFields() {
         : setField(text, [KEY], value === undefined ? true : { [option]: value }),
     );
   };
-  const switchOf = (option: 'variables' | 'fastChecks') => {
-    const byDefault = defaultAt(document, [KEY, option]);
+  const switchOf = (option: 'variables' | 'fastChecks' | 'checkOutput') => {
+    const byDefault = defaultAt(document, [KEY, option]) ?? false;
     return {
       path: [KEY, option],
       checked: (writtenAt(written, [option]) ?? byDefault) === true,
@@ -77,6 +77,11 @@ export function RegistrarFields() {
             {...switchOf('fastChecks')}
             label={msg`Detect hung containers sooner`}
             help={msg`HTTP and gRPC checks get an interval and a timeout of 5 seconds instead of 10, unless labels set them.`}
+          />
+          <SwitchField
+            {...switchOf('checkOutput')}
+            label={msg`Store the responses of HTTP checks`}
+            help={msg`A container can then read the loopback services of its host, by redirecting its check to them.`}
           />
           <TextField
             path={[KEY, 'image']}

@@ -27,13 +27,14 @@ export function mappingOptions(
   { node, advertise }: Pick<DesiredNode, 'node' | 'advertise'>,
 ): MappingOptions {
   // Without a registrar, `containers` shows what one would register.
-  const { services, variables, fastChecks } = registrarSettingsOf(topology);
+  const { services, variables, fastChecks, checkOutput } = registrarSettingsOf(topology);
   return {
     node,
     address: canonicalAddress(advertise),
     ...(services === undefined ? {} : { allowedNames: services }),
     ...(variables === false && { labelsOnly: true }),
     ...(fastChecks === true && { fastChecks }),
+    ...(checkOutput === true && { checkOutput }),
   };
 }
 

@@ -19,6 +19,13 @@ export const HEALTH_TTL_MINUTES = 60;
 /** As both interval and timeout, it takes a hung container out of DNS within 10 s, and keeps one that is merely slow. */
 const FAST_CHECK = '5s';
 
+/**
+ * The agent follows a check's redirects from the host's network, and any container can read the output. A stored body would therefore
+ * show a container the host's loopback services. Consul takes 0 for its default, so the last byte remains. Refusing redirects instead
+ * would fail the many applications that redirect to a login page. Consul before 1.5.2 ignores the field.
+ */
+const NO_BODY = { OutputMaxSize: 1 } as const;
+
 const STATUSES: readonly CheckStatus[] = ['passing', 'warning', 'critical'];
 
 const isDuration = (text: string): boolean => (durationMs(text) ?? 0) > 0;
@@ -61,7 +68,7 @@ export const checkType = (settings: PortSettings): string | undefined =>
 function probe(
   settings: PortSettings,
   { address, port }: Reached,
-  { fastChecks }: MappingOptions,
+  { fastChecks, checkOutput }: MappingOptions,
 ): Omit<CheckDefinition, 'CheckID'> | undefined {
   const value = (name: string): string | undefined => settings.get(`check_${name}`)?.value;
   const isOn = (name: string): boolean => !/^(false|0|no|)$/i.test(value(name) ?? '');
@@ -84,6 +91,7 @@ function probe(
       HTTP: `${scheme}://${target}${path}`,
       ...(method === undefined ? {} : { Method: method.toUpperCase() }),
       ...(scheme === 'https' ? verify : {}),
+      ...(checkOutput ? {} : NO_BODY),
       ...timing,
     };
   }

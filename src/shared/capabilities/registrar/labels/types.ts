@@ -68,6 +68,8 @@ export interface MappingOptions {
   readonly labelsOnly?: true;
   /** Set if HTTP and gRPC checks have a short interval and timeout by default. */
   readonly fastChecks?: true;
+  /** Set if HTTP checks store the body of the response. */
+  readonly checkOutput?: true;
 }
 
 /** The options, with what only the host knows. */
@@ -86,6 +88,7 @@ export interface CheckDefinition {
   readonly Name: string;
   readonly HTTP?: string;
   readonly Method?: string;
+  readonly OutputMaxSize?: number;
   readonly TCP?: string;
   readonly GRPC?: string;
   readonly GRPCUseTLS?: boolean;
