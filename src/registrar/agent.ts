@@ -22,6 +22,7 @@ export interface AgentCheck {
   readonly CheckID: string;
   readonly ServiceID: string;
   readonly Status: string;
+  readonly Output?: string;
   /** Such as `http`; absent before Consul 1.6.2. */
   readonly Type?: string;
 }

@@ -5,6 +5,7 @@ import { type MappingCache, mapContainers } from '../shared/capabilities/registr
 import { REVISION_META } from '../shared/capabilities/registrar/labels/ownership.js';
 import type { RegistrarSettings } from '../shared/capabilities/registrar/labels/settings.js';
 import type { InspectedContainer, ServiceDefinition } from '../shared/capabilities/registrar/labels/types.js';
+import { withWholeOutput } from './check-output.js';
 import { withShortInterval } from './first-pass.js';
 import { readInterfaces } from './interfaces.js';
 
@@ -38,6 +39,12 @@ export class Mapper {
         this.#revised.set(service, revised);
         return revised;
       });
+  }
+
+  /** Returns a service whose check fits its latest output. Its revision differs if the check does. */
+  withWholeOutput(service: ServiceDefinition, output: string | undefined): ServiceDefinition {
+    const fitted = withWholeOutput(service, output);
+    return fitted === service ? service : withRevision(fitted, this.settings.token);
   }
 
   /** Returns a service with the short interval. Its revision differs, which tells a later pass which interval the agent has. */

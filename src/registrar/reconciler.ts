@@ -83,7 +83,9 @@ export class Reconciler {
       registeredContainers(state.services.map(({ Meta }) => Meta)),
     );
     const { waiting, outdated } = this.#firstPasses.update(services, view.running, state, Date.now());
-    const wanted = services.map((one) => (waiting.has(one.ID) ? mapper.withShortInterval(one) : one));
+    const outputs = new Map(state.checks.map(({ CheckID, Output }) => [CheckID, Output]));
+    const fitted = services.map((one) => mapper.withWholeOutput(one, outputs.get(labelCheckId(one.ID))));
+    const wanted = fitted.map((one) => (waiting.has(one.ID) ? mapper.withShortInterval(one) : one));
     const found = differences(wanted, view.unsettled, outdated, state);
     const writes = this.#due(found);
 

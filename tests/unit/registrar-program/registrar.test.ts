@@ -442,6 +442,20 @@ describe.skipIf(process.platform === 'win32')('the registrar', () => {
       expect(agent.writes).toEqual([]);
     });
 
+    it('registers an HTTP check again while its output ends within a character, and once after that', async () => {
+      engine.put(checked({ SERVICE_CHECK_HTTP: '/', SERVICE_CHECK_INITIAL_STATUS: 'passing' }));
+      await start();
+      const writes = [];
+      for (const end of ['k', '\uFFFD', '\uFFFD', '常', '常']) {
+        const Output = `HTTP GET http://10.0.0.1:8080/: 200 OK Output: ${end}`;
+        agent.checks.set('service:a', { CheckID: 'service:a', ServiceID: 'a', Status: 'passing', Output });
+        await pass();
+        await pass();
+        writes.push(agent.writes.length);
+      }
+      expect(writes).toEqual([1, 2, 2, 3, 3]);
+    });
+
     it('registers a passing HTTP check that stores bodies again, without removing it', async () => {
       configure({ checkOutput: true });
       engine.put(checked({ SERVICE_CHECK_HTTP: '/' }));

@@ -86,6 +86,7 @@ export type CheckStatus = 'passing' | 'warning' | 'critical';
 export interface CheckDefinition {
   readonly CheckID: string;
   readonly Name: string;
+  readonly Notes?: string;
   readonly HTTP?: string;
   readonly Method?: string;
   readonly OutputMaxSize?: number;
