@@ -299,7 +299,7 @@ async function engineFacts(engine: Engine, own: string | undefined) {
 export const DNS_SECTION = `inspect_dns() (
 ${DNS_SCRIPT}
 )
-if [ "$names" = yes ] || { [ -f "$state" ] && grep -q '"dns"' "$state"; } || ls -d ${resolverPaths('*').root} >/dev/null 2>&1; then
+if [ "$names" = yes ] || { [ -f "$state" ] && grep -q '"dns":' "$state"; } || ls -d ${resolverPaths('*').root} >/dev/null 2>&1; then
   inspect_dns "$resolver" "$workdir/.raftyard" </dev/null | section names
 fi`;
 

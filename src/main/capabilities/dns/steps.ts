@@ -7,6 +7,7 @@ import {
   MARK_ENGINE,
 } from '../../../shared/capabilities/dns/desired/engine-mark.js';
 import { resolverPaths } from '../../../shared/capabilities/dns/desired/resolver.js';
+import { resolverPath } from '../../../shared/desired/index.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import type { Handover } from '../../../shared/plan/capability-data/dns.js';
 import {
@@ -228,6 +229,8 @@ export async function setHostResolver(
   const { path, content } = action;
   const now = await connection.readFile(path);
   if (content === null) {
+    // The path comes from the host's record.
+    if (path !== resolverPath(context.topology.id)) return 'skipped';
     if (now === null || (action.sha256 !== undefined && sha256(now) !== action.sha256)) return 'skipped';
     await runAsRoot(connection, ['rm', '-f', path]);
     await restartResolved(connection);

@@ -34,7 +34,7 @@ export function writeRecord(node: DesiredNode, files: readonly DesiredFile[]): s
     snapshots: node.snapshots && true,
   };
   return [
-    `if ! grep -Eqs '"(history|lineage)"' ${quote(path)}; then`,
+    `if ! grep -Eqs '^  "(history|lineage)":' ${quote(path)}; then`,
     `if [ -d ${quote(workdir)} ]; then made=false; else made=true; fi`,
     'now=$(date -u +%Y-%m-%dT%H:%M:%SZ)',
     `origin=$(grep -s '^{ "since"' ${quote(path)} || printf '{ "since": "%s", "updated": "%s", "madeWorkdir": %s,' "$now" "$now" "$made")`,

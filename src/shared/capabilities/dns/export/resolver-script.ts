@@ -187,7 +187,7 @@ export const REMOVE_RESOLVER = `  resolvers=$(docker ps -aq --filter "$label")
     for id in $all; do
       case $ours in *"$id"*) continue ;; esac
       # A container that cannot be inspected counts as a user.
-      about=$(docker inspect --format '{{.Name}} {{.State.StartedAt}} {{.HostConfig.NetworkMode}} {{json .HostConfig.Dns}}' "$id") ||
+      about=$(docker inspect --format '{{.Name}} {{.State.StartedAt}} {{urlquery .HostConfig.NetworkMode}} {{json .HostConfig.Dns}}' "$id") ||
         about="$id - - \\"$address\\""
       read -r container started network servers <<END
 $about
