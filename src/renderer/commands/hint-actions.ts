@@ -14,7 +14,7 @@ import {
   saveKit,
   showKeys,
 } from './keys.js';
-import { restoreBackup } from './pages.js';
+import { restoreBackup, restoreNamedBackup } from './pages.js';
 import { askNewId, askOverwrite, askStartEmpty, pullDocument, pullFromHost } from './pull.js';
 import { chooseUpgrade } from './upgrade.js';
 
@@ -55,6 +55,11 @@ export function hintButton(action: HintAction, words?: readonly string[]): HintB
         ...button,
         run: () => showPlan({ recover: after('--gone') ?? [] }),
       };
+    case 'snapshot-restore': {
+      const [name = ''] = after('FILE') ?? [];
+      // The path in the record of an unfinished restore may be that of another computer.
+      return /^[^/\\]+$/.test(name) ? { ...button, run: () => restoreNamedBackup(name) } : button;
+    }
     case 'restart':
       return has('--all')
         ? button

@@ -15,6 +15,9 @@ export const backUp = (): void => open('backups', { kind: 'backups', which: 'sav
 /** Offers the latest snapshot first. */
 export const restoreBackup = (): void => open('backups', { kind: 'backups', which: 'restore' });
 
+export const restoreNamedBackup = (name: string): void =>
+  open('backups', { kind: 'backups', which: 'restore', snapshot: { name } });
+
 export const scheduleBackups = (): void => open('backups', { kind: 'backups', which: 'schedule' });
 
 export const addService = (): void => open('services', { kind: 'add-service' });

@@ -7,7 +7,11 @@ import { closeDialog, type Dialog, useUi } from './ui.js';
 
 declare module './ui.js' {
   interface FeatureDialogs {
-    readonly backups: { readonly kind: 'backups'; readonly which: 'save' | 'restore' | 'schedule' };
+    readonly backups: {
+      readonly kind: 'backups';
+      readonly which: 'save' | 'restore' | 'schedule';
+      readonly snapshot?: { readonly name: string };
+    };
     readonly addService: { readonly kind: 'add-service' };
   }
 }

@@ -92,8 +92,8 @@ const finishing = (problem: LiveProblem): readonly Remedy[] =>
 
 /** The rule for each problem on its own. `problemRows` puts better actions first if it knows the cause, such as starting stopped agents. */
 export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
-  'data-lost': suggestedBy,
-  'not-restored': suggestedBy,
+  'data-lost': finishing,
+  'not-restored': finishing,
   stale: () => [{ kind: 'check-hosts' }, HOST_LOGS],
   'no-leader': (problem) => [log(problem), PLAN],
   'leader-disputed': (problem) => [log(problem), PLAN],

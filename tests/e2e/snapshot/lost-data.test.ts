@@ -14,7 +14,8 @@ it.runIf(more.MORE)('lost data is restored from the Overview', async ({ page, ma
   expect(await plan.apply()).toBe('done');
   await main.show('Overview');
   await main.healthy();
-  await onHost(`docker exec consul01 consul kv put kept yes; systemctl start --all 'raftyard-snapshot-*.service'
+  await onHost(`for write in $(seq 100); do curl -sX PUT -d yes 127.0.0.1:8500/v1/kv/kept; done
+    systemctl start --all 'raftyard-snapshot-*.service'
     docker rm -f consul01; docker volume rm $(docker volume ls -q)`);
 
   const problem = page.getByTestId('problem-data-lost');
@@ -25,6 +26,8 @@ it.runIf(more.MORE)('lost data is restored from the Overview', async ({ page, ma
   await plan.applyButton.waitFor(LONG);
   expect(await plan.apply()).toBe('done');
 
+  // The button must choose the snapshot from before the loss, although there is a newer one.
+  await onHost(`systemctl start --all 'raftyard-snapshot-*.service'`);
   await main.show('Overview');
   await page.getByTestId('problem-not-restored').waitFor(LONG);
   await page.getByTestId('problem-not-restored').getByTestId('hint-snapshot-restore').click();

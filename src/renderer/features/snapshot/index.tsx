@@ -35,7 +35,7 @@ import styles from './snapshots.module.css';
 /** Lists the cluster's snapshots, and saves, schedules, tests and restores them. */
 export function BackupsView() {
   const topology = useDocument(validTopology);
-  const requested = usePageDialog('backups')?.which;
+  const requested = usePageDialog('backups') ?? undefined;
   if (topology === undefined)
     return (
       <InvalidDocument
@@ -49,7 +49,7 @@ export function BackupsView() {
 interface BackupsProps {
   readonly topology: Topology;
   /** The dialog that a command has opened. */
-  readonly requested: FeatureDialogs['backups']['which'] | undefined;
+  readonly requested: FeatureDialogs['backups'] | undefined;
 }
 
 function Backups({ topology, requested }: BackupsProps) {
@@ -65,8 +65,8 @@ function Backups({ topology, requested }: BackupsProps) {
   const [own, setOwn] = useState<{ readonly action: SnapshotAction; readonly snapshot?: SnapshotRef } | null>(
     null,
   );
-  const open = requested ?? own?.action;
-  const snapshot = requested === undefined ? own?.snapshot : undefined;
+  const open = requested?.which ?? own?.action;
+  const snapshot = (requested ?? own)?.snapshot;
   const act = (action: SnapshotAction, name: string): void => setOwn({ action, snapshot: { name } });
   const withFile = (action: SnapshotAction) => (): void =>
     void call('snapshots:choose-file').then(

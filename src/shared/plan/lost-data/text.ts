@@ -1,6 +1,7 @@
 /** The words for lost data, in plans and in `status`. */
 
-import { quote } from '../../shell/quote.js';
+import { commandLine } from '../../shell/quote.js';
+import { suggestCommand } from '../../text/actions.js';
 import { type Message, msg, suggest } from '../../text/index.js';
 import type { Loss, NamedSnapshot } from './verdict.js';
 
@@ -19,7 +20,11 @@ export function lossText({ datacenter, loss, newest }: LostDatacenter): Message 
   return newest === undefined ? what : msg`${what}. The newest snapshot is ${newest.name}`;
 }
 
-const restoring = ({ name }: NamedSnapshot) => suggest('snapshot-restore', quote(name));
+/** Returns the action that restores exactly this snapshot, which need not be the newest. */
+export function restoring({ name }: NamedSnapshot): Message {
+  const words = ['raftyard', 'snapshot', 'restore', 'FILE', name];
+  return suggestCommand('snapshot-restore', commandLine(words), words);
+}
 
 /** Returns the advice for servers that run, and accept the cluster's tokens. */
 export const restoreHint = (newest: NamedSnapshot | undefined): Message =>

@@ -84,6 +84,7 @@ const STEP_PROGRESS: Record<StepKind, Message> = {
   'data-backup': msg`copying its data…`,
   snapshot: msg`saving a snapshot…`,
   'snapshot-timer': msg`changing its daily snapshots…`,
+  'snapshot-spare': msg`changing its daily snapshots…`,
   'api-guard': msg`changing the drop rule for its API…`,
   'api-check': msg`checking its API for containers…`,
   'baseline-record': msg`recording the current state…`,
