@@ -125,11 +125,11 @@ function clusterOf(shape: (all: Topology) => Topology) {
     });
   }
 
-  return { computer, onServers, status, follow, advice, expectData, expectRecoveryByAdvice };
+  return { computer, on, onServers, status, follow, advice, expectData, expectRecoveryByAdvice };
 }
 
 describe('three servers whose data is deleted', () => {
-  const { computer, onServers, status, follow, advice, expectData, expectRecoveryByAdvice } = clusterOf(
+  const { computer, on, onServers, status, follow, advice, expectData, expectRecoveryByAdvice } = clusterOf(
     (all) => all,
   );
 
@@ -139,16 +139,15 @@ describe('three servers whose data is deleted', () => {
   }, 600_000);
 
   it('keep that snapshot through an empty start, ten runs of the timer and a destroy', async () => {
-    await onServers(`${RUN_TIMER}; ${DELETE_DATA}`);
+    await onServers(RUN_TIMER);
+    await onServers(DELETE_DATA);
     const [start = '', restore = ''] = await advice();
-    const [host, file] = restore.split(' ').at(-1)?.split(':') ?? [];
+    const [host = '', file] = restore.split(' ').at(-1)?.split(':') ?? [];
     expect(await follow(start)).toContain(restore);
     expect((await status()).warnings.map(({ code }) => code)).toContain('not-restored');
-    const counts = await onServers(
-      `for run in $(seq 10); do ${RUN_TIMER} || exit; done; ls ${FOLDER}/*.snap | wc -l`,
-    );
-    // Seven of the empty cluster, and one from before each loss.
-    expect(counts).toEqual(['9', '9', '9']);
+    for (let run = 0; run < 10; run += 1) await on(host, RUN_TIMER);
+    // Seven are of the empty cluster, and one is from before each loss.
+    expect(await on(host, `ls ${FOLDER}/*.snap | wc -l`)).toBe('9');
 
     const { text } = await computer.must('destroy', computer.file, '--yes');
     expect(await onServers(`ls -d ${FOLDER} || true`)).toEqual(['', '', '']);

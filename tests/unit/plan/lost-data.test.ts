@@ -2,6 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
+import { planRecover } from '../../../src/shared/operations/recover/plan.js';
 import type { Facts, PastRun, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { blockingIssues, type PlanOptions, planApply } from '../../../src/shared/plan/index.js';
 import { serverAddresses } from '../../../src/shared/plan/lineage/find.js';
@@ -104,6 +105,19 @@ describe('a datacenter without data', () => {
       } as Facts,
     ],
     ['a Docker does not answer', onEach(lost, (_, index) => (index === 0 ? { docker: undefined } : {}))],
+    [
+      'an agent is being adopted',
+      onEach(lost, ({ workdir }) => ({
+        workdir: { ...workdir, state: { ...workdir.state, adopting: true } },
+      })),
+    ],
+    [
+      'the servers run in containers of others',
+      onEach(running, ({ containers }) => ({
+        volume: undefined,
+        containers: containers.map((one) => ({ ...one, labels: {} })),
+      })),
+    ],
     ['the first apply never finished', withRecord({ runs: [run('apply', 'partial')] })],
     ['a destroy left the record', withRecord({ runs: [run('apply', 'done'), run('destroy', 'done')] })],
     [
@@ -118,6 +132,10 @@ describe('a datacenter without data', () => {
     ['an earlier release’s destroy left them', onlyArchives, { known: { lineages: [], destroyed: true } }],
   ])('is not called lost if %s', (_case, facts, options) => {
     expect(lossIn(facts, options)).toBeUndefined();
+  });
+
+  it('is what a recovery reports, instead of having nothing to do', () => {
+    expect(planRecover(topology, lost, { gone: [], at: '2026' }).issues[0]).toEqual(lossIn(lost));
   });
 
   it('marks each host’s newest archive before its server starts', () => {

@@ -37,7 +37,9 @@ export async function readServerData(
   { host, node, source }: { readonly host: Host; readonly node: Node; readonly source: Source },
   health: HostHealth | undefined,
 ): Promise<HostSurvey['data']> {
-  if (node.role !== 'server' || host.unmanaged !== undefined || health === undefined) return undefined;
+  if (node.role !== 'server' || health === undefined) return undefined;
+  // The data of an agent that Raftyard did not create may be anywhere.
+  if (host.unmanaged !== undefined || health.adopting) return undefined;
   await ready;
   const view = observer.view(source);
   if (leaderIn(view) !== '' && view.self.state === 'complete') return undefined;

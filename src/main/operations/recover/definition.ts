@@ -21,7 +21,8 @@ export const define = (
   }),
   // A recovery only queries the agents, so it needs no secrets without ACLs.
   secrets: (access) => access.forQueries(topology),
-  plan: ({ facts, snapshotAccess }) => planRecover(topology, facts, { ...options, snapshotAccess }),
+  plan: ({ facts, snapshotAccess, known }) =>
+    planRecover(topology, facts, { ...options, snapshotAccess, known }),
   work: (_, { facts }) => ({
     arguments: options.abandon ? ['--abandon'] : options.gone.length > 0 ? ['--gone', ...options.gone] : [],
     values: valuesToFinish(topology, facts, options),

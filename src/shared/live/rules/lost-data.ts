@@ -1,7 +1,7 @@
 /** The rule on datacenters that have lost their data. */
 
 import { MANAGEMENT_TOKEN } from '../../desired/index.js';
-import { lossHint, lossText } from '../../plan/lost-data/text.js';
+import { lossHint, lossText, restoring } from '../../plan/lost-data/text.js';
 import {
   type HostFolder,
   lossOf,
@@ -11,14 +11,13 @@ import {
 } from '../../plan/lost-data/verdict.js';
 import { openAmong } from '../../plan/open-work/rules.js';
 import { visibleIn } from '../../reading.js';
-import { quote } from '../../shell/quote.js';
-import { msg, suggest } from '../../text/index.js';
+import { msg } from '../../text/index.js';
 import { addressOf, sameAddress } from '../../values/index.js';
 import type { DatacenterEvidence, Evidence, PlannedNode } from '../evidence.js';
 import { leaderIn } from '../merge.js';
 import { problem } from '../problems.js';
 import type { HostSurvey } from '../survey.js';
-import { eachDatacenter, rule } from './rule.js';
+import { eachDatacenter, hostsWithRole, rule } from './rule.js';
 
 function dataOf(
   { survey }: Evidence,
@@ -47,6 +46,20 @@ function folderOf(host: HostSurvey | undefined): HostFolder[] {
   return host === undefined || folder === undefined ? [] : [{ ...folder, host: host.host }];
 }
 
+/** Other hosts are believed only if the servers' hosts have no record, as when the document moves all servers. */
+function mayBeElsewhereOrDestroyed(evidence: Evidence): boolean {
+  const servers = hostsWithRole(evidence, 'server');
+  const all = evidence.survey.hosts.flatMap(({ host, health }) =>
+    health.state === 'complete' ? { host, ...health.value } : [],
+  );
+  const ofServers = all.filter(({ host }) => servers.has(host));
+  const believed = ofServers.some(({ datacenter }) => datacenter !== undefined) ? ofServers : all;
+  return (
+    believed.some(({ serversMoved }) => serversMoved) ||
+    openAmong(believed.flatMap(({ work = [] }) => work)).some(({ operation }) => operation === 'destroy')
+  );
+}
+
 export const LOST_DATA_RULE = rule({
   subject: msg`the servers’ data`,
   codes: ['data-lost', 'not-restored'],
@@ -55,14 +68,8 @@ export const LOST_DATA_RULE = rule({
   needs: (_, { evidence }) => (evidence.offers.agents ? {} : undefined),
   check: (_, { seen, place }, { evidence }) => {
     const { hosts, toRestore = [] } = evidence.survey;
+    if (mayBeElsewhereOrDestroyed(evidence)) return [];
     const records = hosts.flatMap(({ health }) => visibleIn(health) ?? []);
-    const open = openAmong(records.flatMap(({ work = [] }) => work));
-    // The data may be on other hosts, or may have been deleted on purpose.
-    if (
-      records.some(({ serversMoved }) => serversMoved) ||
-      open.some(({ operation }) => operation === 'destroy')
-    )
-      return [];
     const nodes = (seen.planned ?? []).filter(({ role }) => role === 'server');
     const hostOf = (node: PlannedNode) => hosts.find(({ host }) => host === node.host);
     const servers = nodes.map((node) => dataOf(evidence, seen, node, hostOf(node)));
@@ -86,7 +93,7 @@ export const LOST_DATA_RULE = rule({
           'not-restored',
           place,
           msg`${seen.name} runs without the data that it had before a loss. The last snapshot of that data is ${spared.name}`,
-          msg`Restore that snapshot to replace the current data${suggest('snapshot-restore', quote(spared.name))}. If you no longer need the snapshot, delete it.`,
+          msg`Restore that snapshot to replace the current data${restoring(spared)}. If you no longer need the snapshot, delete it.`,
         ),
     ];
   },

@@ -18,6 +18,9 @@ import { isInspected } from '../../plan/host/containers.js';
 import { changeableBlockers } from '../../plan/host/issues.js';
 import { addVolumeRemoval } from '../../plan/host/removal.js';
 import type { IssueCode } from '../../plan/issue-codes.js';
+import type { KnownClusters } from '../../plan/lineage/types.js';
+import { lostDatacenters } from '../../plan/lost-data/facts.js';
+import { lossHint, lossText } from '../../plan/lost-data/text.js';
 import { whileUnmanaged } from '../../plan/not-managed.js';
 import { finishPlan } from '../../plan/plan.js';
 import { type SnapshotOptions, withSafetySnapshots } from '../../plan/safety-snapshots.js';
@@ -50,6 +53,7 @@ export interface RecoverOptions extends SnapshotOptions {
   readonly at: string;
   /** Abandons an unfinished recovery instead of finishing it. */
   readonly abandon?: boolean | undefined;
+  readonly known?: KnownClusters | undefined;
 }
 
 const isUnconfirmed =
@@ -265,7 +269,7 @@ function addRecoveries(
   builder: PlanBuilder,
   topology: Topology,
   facts: Facts,
-  { gone, at }: RecoverOptions,
+  { gone, at, known }: RecoverOptions,
   begun: readonly Begun[],
 ): Recovery[] {
   const open = openValues(topology, facts);
@@ -309,11 +313,7 @@ function addRecoveries(
   for (const one of repaired) addReelection(builder, topology, facts, one);
   const wiped = lastSteps(builder);
   if (outages.length === 0 && begun.length === 0 && !wipes && open === undefined)
-    builder.issue({
-      severity: 'blocker',
-      code: 'led',
-      message: msg`every datacenter has a leader, or never had one: there is nothing to recover`,
-    });
+    builder.issue(nothingToRecover(topology, facts, known));
   for (const one of finishing)
     addCompletion(
       builder,
@@ -343,6 +343,18 @@ function addRecoveries(
     return recovery;
   });
   return [...finishing.map(({ recovery }) => recovery), ...started];
+}
+
+/** A recovery needs a server with data, so after a total loss only a snapshot helps. */
+function nothingToRecover(topology: Topology, facts: Facts, known: KnownClusters | undefined): PlanIssue {
+  const [lost] = lostDatacenters(topology, facts, known);
+  if (lost !== undefined)
+    return { severity: 'blocker', code: 'data-lost', message: lossText(lost), hint: lossHint(lost) };
+  return {
+    severity: 'blocker',
+    code: 'led',
+    message: msg`every datacenter has a leader, or never had one: there is nothing to recover`,
+  };
 }
 
 function draftOf(topology: Topology, facts: Facts, options: RecoverOptions) {

@@ -8,11 +8,11 @@ import { hostOf } from '../../topology/index.js';
 import type { Topology } from '../../topology/types.js';
 import { addressOf, sameAddress } from '../../values/index.js';
 import type { Facts, HostFacts } from '../facts.js';
-import { addressesIn, continuedLineage } from '../lineage/find.js';
+import { addressesIn, continuedLineage, hostsOfCluster } from '../lineage/find.js';
 import type { KnownClusters } from '../lineage/types.js';
 import { openIn } from '../open-work/facts.js';
 import { aclSeen } from '../security/seen.js';
-import { isEmptyHost, serversOn } from '../server-data.js';
+import { isEmptyHost, runsServer, serversOn } from '../server-data.js';
 import { recordedDatacenter } from './record.js';
 import type { LostDatacenter } from './text.js';
 import { type HostFolder, lossOf, newestSnapshot, type ServerData } from './verdict.js';
@@ -30,12 +30,24 @@ const serverHostsIn = ({ datacenters }: Topology, name: string): string[] =>
     .filter((one) => one.name === name)
     .flatMap(({ nodes }) => nodes.flatMap(({ role, host }) => (role === 'server' ? host : [])));
 
+/** The data of an agent that Raftyard did not create may be anywhere. */
+function lacksData(topology: Topology, found: HostFacts | undefined): boolean {
+  if (found?.reachable !== true || !isEmptyHost(found, topology.id)) return false;
+  const { adopted, adopting } = found.workdir.state ?? {};
+  const isUnmanaged = hostOf(topology, found.host).unmanaged !== undefined;
+  const hasOtherAgent = found.containers.some(
+    (one) => one.labels[CLUSTER_LABEL] !== topology.id && runsServer(one),
+  );
+  return !(adopted || adopting || isUnmanaged || hasOtherAgent || found.agent?.leader);
+}
+
 /** Returns whether the hosts prove that no server of a datacenter has data, including those that the document has moved. */
 export function hasNoData(topology: Topology, facts: Facts, name: string): boolean {
-  const others = serversOn(topology, facts).flatMap(({ datacenter, host }) =>
-    (datacenter ?? name) === name ? host : [],
+  if (!serverHostsIn(topology, name).every((host) => lacksData(topology, facts[host]))) return false;
+  return serversOn(topology, facts).every(
+    ({ datacenter = name, container, host }) =>
+      datacenter !== name || (container === undefined && lacksData(topology, facts[host])),
   );
-  return [...serverHostsIn(topology, name), ...others].every((host) => isEmptyHost(facts[host], topology.id));
 }
 
 /** Returns whether a datacenter has started without its data, and has saved no daily snapshot since. */
@@ -54,7 +66,7 @@ function serverData(
     const host = topology.hosts.find(({ advertise }) => sameAddress(advertise, address));
     const found = host && facts[host.name];
     if (found?.reachable !== true) return {};
-    if (isEmptyHost(found, topology.id)) return { isEmpty: true };
+    if (lacksData(topology, found)) return { isEmpty: true };
     const { agent, containers } = found;
     if (agent !== undefined)
       return addresses.some((one) => sameAddress(one, addressOf(agent.leader)))
@@ -71,7 +83,7 @@ export function lostDatacenters(
   facts: Facts,
   known: KnownClusters = { lineages: [] },
 ): LostDatacenter[] {
-  if (openIn(facts).some(({ operation }) => operation === 'destroy')) return [];
+  if (openIn(topology, facts).some(({ operation }) => operation === 'destroy')) return [];
   // A host that was unreachable during a destroy has an outdated lineage.
   const lineage = continuedLineage(topology, facts, known);
   const recorded = new Set(
@@ -82,6 +94,8 @@ export function lostDatacenters(
         : undefined;
     }),
   );
+  // The first release recorded no runs on the hosts, so only this computer knows that it finished.
+  if (known.deployed && hostsOfCluster(topology, facts).length > 0) recorded.add(primaryDatacenter(topology));
   return topology.datacenters.flatMap(({ name: datacenter }): LostDatacenter[] => {
     const hosts = serverHostsIn(topology, datacenter);
     const former = lineage === undefined ? [] : addressesIn(lineage, datacenter);

@@ -13,11 +13,9 @@ export interface HostRecord {
   readonly lineage?: Lineage | undefined;
 }
 
-/** The record is written before any agent starts, so only a finished run proves that there was data. The first release recorded no runs. */
-function wasDeployed(state: HostState, runs: readonly PastRun[]): boolean {
-  if (runs.length === 0) return state.lastPlan !== 'export';
-  return runs.findLast(({ kind, end }) => kind === 'destroy' || end?.result === 'done')?.kind === 'apply';
-}
+/** The record is written before any agent starts, so only a finished run proves that there was data. */
+const wasDeployed = (runs: readonly PastRun[]): boolean =>
+  runs.findLast(({ kind, end }) => kind === 'destroy' || end?.result === 'done')?.kind === 'apply';
 
 /** Returns the datacenter of a host's agent or former server, if its record shows that it was deployed, and not destroyed. */
 export function recordedDatacenter(
@@ -25,7 +23,7 @@ export function recordedDatacenter(
   host: Host,
   { state, runs = [], lineage }: HostRecord,
 ): string | undefined {
-  if (state?.clusterId !== topology.id || !wasDeployed(state, runs)) return undefined;
+  if (state?.clusterId !== topology.id || state.adopted || !wasDeployed(runs)) return undefined;
   const own = topology.datacenters.find(({ nodes }) => nodes.some((node) => node.host === host.name));
   // Without a lineage, nothing tells a new datacenter from one that ran.
   if (lineage === undefined) return own === topology.datacenters[0] ? own?.name : undefined;

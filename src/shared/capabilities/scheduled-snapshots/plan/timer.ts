@@ -12,6 +12,7 @@ import { digestAt } from '../../../plan/host/files.js';
 import { ownFolder } from '../../../plan/lost-data/facts.js';
 import type { PlanIssue } from '../../../plan/types.js';
 import { commandLine, quote } from '../../../shell/quote.js';
+import { shownWrite } from '../../../shell/write-file.js';
 import { msg } from '../../../text/index.js';
 import type { OnHost, TokenSteps } from '../../contract/plan.js';
 import { SNAPSHOT_POLICY, snapshotToken } from '../desired/acl.js';
@@ -166,7 +167,7 @@ function addTimer(lane: Lane, facts: ReachableFacts, need: TimerNeed, needs: rea
         before: digestAt(facts, token) === undefined ? msg`absent` : msg`an earlier version`,
         after: msg`${token}, mode ${'600'}`,
         needsRoot: true,
-        commands: [`install -m 600 /dev/stdin ${commandLine([token])}   # sent over SSH, not as an argument`],
+        commands: [`${shownWrite(token, 0o600)}   # sent over SSH, not as an argument`],
         undo: msg`destroy removes it`,
         needs,
       },
