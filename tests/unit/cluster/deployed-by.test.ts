@@ -3,10 +3,12 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { desiredNodes, snapshotPaths } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { changeCount, planApply } from '../../../src/shared/plan/index.js';
 import { changesHost } from '../../../src/shared/plan/step-kinds.js';
+import type { Step } from '../../../src/shared/plan/types.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { withFormerImage } from '../plan/recorded.js';
@@ -16,8 +18,20 @@ const FOLDER = join(import.meta.dirname, '../../fixtures/deployed-by');
 /** Not adopted yet, so no plan may change it. */
 const IMPORTED = 'imported.json';
 
-/** The resolver reloads its settings, and keeps running. */
-const RESOLVER_UPDATE = [{ kind: 'resolver-run', cause: 'settings' }, { kind: 'resolver-watchdog' }];
+/** Returns whether a step updates one of our programs on a host. A resolver reloads its settings, and keeps running. */
+function updatesProgram({ id, workdir }: Topology, { action }: Step): boolean {
+  const { script, service } = snapshotPaths(id, workdir);
+  if (action.kind === 'file') return [script, service].includes(action.path);
+  if (action.kind === 'snapshot-timer') return action.on;
+  if (action.kind === 'resolver-run') return action.cause === 'settings';
+  return action.kind === 'resolver-watchdog';
+}
+
+/** Returns the kinds of the steps that update each host. */
+const updatesOf = (version: string, topology: Topology, host: string): string[] => [
+  ...(topology.dns?.resolver && version !== '652b9840' ? ['resolver-run', 'resolver-watchdog'] : []),
+  ...(desiredNodes(topology).some((node) => node.host === host && node.snapshots) ? ['snapshot-timer'] : []),
+];
 
 interface Recorded {
   readonly topology: Topology;
@@ -49,7 +63,7 @@ const secretsOf = ({ digests }: Recorded) => ({
 
 describe.each(VERSIONS)('a cluster deployed by %s', (version) => {
   it.each(readdirSync(join(FOLDER, version)))(
-    'plans no changes, except for updating its resolvers: %s',
+    'plans no changes, except for updating its resolvers and snapshot scripts: %s',
     (form) => {
       const cluster = recorded(version, form);
       const plan = planApply(cluster.topology, cluster.facts, { secrets: secretsOf(cluster) });
@@ -57,10 +71,15 @@ describe.each(VERSIONS)('a cluster deployed by %s', (version) => {
         ({ severity }) => severity === 'blocker' || severity === 'conflict',
       );
       expect(obstacles.map(({ code }) => code)).toEqual(form === IMPORTED ? ['not-managed'] : []);
-      const { dns, hosts } = cluster.topology;
-      const updates = dns?.resolver ? hosts.flatMap(() => RESOLVER_UPDATE) : [];
-      expect(plan.steps.filter(changesHost).map(({ action }) => action)).toMatchObject(updates);
-      expect(changeCount(plan)).toBe(updates.length);
+      const { topology } = cluster;
+      const changes = plan.steps.filter(changesHost);
+      expect(changes.filter((step) => !updatesProgram(topology, step))).toEqual([]);
+      for (const { name } of topology.hosts) {
+        const kinds = changes.flatMap(({ host, action }) =>
+          host === name && action.kind !== 'file' ? action.kind : [],
+        );
+        expect(kinds).toEqual(updatesOf(version, topology, name));
+      }
     },
   );
 

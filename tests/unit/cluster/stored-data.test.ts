@@ -16,7 +16,7 @@ import { changesHost } from '../../../src/shared/plan/step-kinds.js';
 import { temporaryFolder } from '../../temporary.js';
 import { raftyard } from '../cli/fake-io.js';
 import { changed } from '../features/registrar/fixture.js';
-import { FIXTURES, recordedCluster } from '../plan/recorded.js';
+import { FIXTURES, planBesideTimers, recordedCluster, withUpdatedTimers } from '../plan/recorded.js';
 import {
   digestsIn,
   expectWholeJournal,
@@ -28,7 +28,8 @@ import {
 
 const RELEASE = 'd4b97d6e';
 const { folder: STORED, home, text } = storedBy(RELEASE);
-const { topology, facts } = recordedCluster('applications', 'unchanged', RELEASE);
+const { topology, facts: recordedFacts } = recordedCluster('applications', 'unchanged', RELEASE);
+const facts = withUpdatedTimers(topology, recordedFacts);
 
 let secrets: ClusterSecrets;
 
@@ -144,5 +145,8 @@ it.each([
   );
   const cluster = recordedCluster(form, situation, RELEASE);
   const options = { ...saved.options, ...(form === 'applications' ? { secrets: secrets.forPlan() } : {}) };
-  expect(isStillValid(saved.plan, planApply(cluster.topology, cluster.facts, options))).toBe(valid);
+  expect(isStillValid(saved.plan, planBesideTimers(cluster.topology, cluster.facts, options))).toBe(valid);
+  // The saved plan does not show the update of the timers' script.
+  if (form === 'applications')
+    expect(isStillValid(saved.plan, planApply(cluster.topology, cluster.facts, options))).toBe(false);
 });

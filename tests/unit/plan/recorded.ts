@@ -1,10 +1,15 @@
 /** The recorded clusters of tests/fixtures/deployed-by, as inputs of the planner. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { FORMER_REGISTRAR_IMAGES } from '../../../src/shared/capabilities/registrar/desired/image.js';
+import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
-import type { PlanOptions } from '../../../src/shared/plan/index.js';
+import { planId } from '../../../src/shared/plan/identity.js';
+import { type PlanOptions, planApply } from '../../../src/shared/plan/index.js';
+import { factsDigest } from '../../../src/shared/plan/relevant.js';
+import type { Plan } from '../../../src/shared/plan/types.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { SITUATIONS } from '../../fixtures/saved-plans/situations.js';
@@ -25,6 +30,28 @@ export const withFormerImage = (facts: Facts): Facts =>
       ? { registrar: { ...registrar, formerImage: 'offline', formerReference: registrar.container.image } }
       : {},
   );
+
+/** Returns the facts after the planned update of the script that saves daily snapshots. */
+export function withUpdatedTimers(topology: Topology, facts: Facts): Facts {
+  const nodes = desiredNodes(topology);
+  return changed(facts, ({ host, workdir }) => {
+    const wanted = nodes.find((node) => node.host === host)?.snapshots?.files ?? [];
+    const files = workdir.files.map((file) => {
+      const content = wanted.find(({ path }) => path === file.path)?.content;
+      return content === undefined ? file : { ...file, sha256: sha256Hex(content) };
+    });
+    return { workdir: { ...workdir, files } };
+  });
+}
+
+/** Returns the plan for these facts without the update of that script, to compare it with a plan that a release saved. */
+export function planBesideTimers(topology: Topology, facts: Facts, options: PlanOptions): Plan {
+  const plan = {
+    ...planApply(topology, withUpdatedTimers(topology, facts), options),
+    factsDigest: factsDigest(facts),
+  };
+  return { ...plan, id: planId(plan) };
+}
 
 /** Returns a cluster that an earlier version deployed. */
 export function recordedCluster(
