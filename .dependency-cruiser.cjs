@@ -258,7 +258,7 @@ module.exports = {
     only(
       'live',
       ['^src/shared/live/(?!rules/|survey)', capability('live')],
-      ['^src/shared/(live/|clean)', capability('live'), ground, ...npm('zod')],
+      ['^src/shared/(live/|clean|shell/quote)', capability('live'), ground, ...npm('zod')],
     ),
     // They share some findings with the plan.
     only('rules', '^src/shared/live/(rules/|survey)', [

@@ -353,7 +353,8 @@ export const SETTINGS = {
     section: 'data',
     label: msg`Days to keep a daily snapshot`,
     help: msg`The latest snapshot is always kept. Set to 0 to limit by count only.`,
-    description: 'Number of days after which a daily snapshot is deleted. The latest one is always kept, and so is the last one from before a loss of data.',
+    description:
+      'Number of days after which a daily snapshot is deleted. The latest one is always kept, and so is the last one from before a loss of data.',
   }),
   snapshotToken: {
     ...flag({
