@@ -169,6 +169,7 @@ function ofAbsences(
   const exits = totalOf(absences.filter((one) => one.node === node).map((one) => ({ count: one.exits })));
   const reason = isExplained ? undefined : (words ?? earlier);
   const isQuoted = reason !== undefined && ![words, earlier].some((one) => one && meaningOf(one.text));
+  const lostData = absences.some((one) => one.node === node && one.lostData);
   return {
     kind: origin.exits > 0 ? 'restart' : 'member',
     node,
@@ -177,13 +178,11 @@ function ofAbsences(
     count: Math.max(1, exits),
     ongoing: absences.some(({ ongoing }) => ongoing) || elections.some(({ leader }) => leader === undefined),
     weight: weightOf(absences, elections),
-    signature: `${cause} ${node}`,
+    signature: `${cause} ${node} ${lostData}`,
     isAccident: isNeverIntended(origin) || absences.some((one) => isApartFrom(past.runs, one)),
     message: joined([
       withReason(textOf(origin), reason, earlier),
-      absences.some((one) => one.node === node && one.lostData)
-        ? msg`it came back without its Raft data`
-        : undefined,
+      lostData ? msg`it came back without its Raft data` : undefined,
       ...others.slice(0, 2).map(textOf),
       electionText(past, elections),
     ]),
