@@ -221,7 +221,7 @@ const host = z.object({
   ).optional(),
   /** Only for a server that has no leader. */
   cause: cause.optional(),
-  /** Only for a server that Raftyard manages, and that does not report a leader and its own state. */
+  /** Only for a server that Raftyard manages, if it does not report a leader and its own state, or if only root can read its snapshots. */
   data: reading(
     z.object({ isEmpty: flag, nodeId: name.optional(), folder: snapshotFolder.optional() }),
   ).exactOptional(),

@@ -49,6 +49,7 @@ export type IssueCode =
   | 'unknown-members'
   | 'data-loss'
   | 'data-lost'
+  | 'not-restored'
   | 'data-moves'
   | 'data-unused'
   | 'data-of-newer'

@@ -1,4 +1,4 @@
-/** The default cluster loses the data of all its servers. Its operator follows only what Raftyard advises. */
+/** The default cluster loses the data of all its servers. Its operator, who logs in with sudo, follows only what Raftyard advises. */
 
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
@@ -73,7 +73,7 @@ function clusterOf(shape: (all: Topology) => Topology) {
 
   beforeEach(afterEarlierSteps);
   beforeAll(async () => {
-    const all = await rangeDocument(STEADY_LEADER);
+    const all = await rangeDocument(STEADY_LEADER, 'op');
     await bareHosts(all);
     topology = shape(all);
     computer.write(stringify({ ...parse(serialiseTopology(topology)), ...DEFAULTS }));

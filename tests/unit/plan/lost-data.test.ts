@@ -148,6 +148,27 @@ describe('a datacenter without data', () => {
   });
 });
 
+describe('a datacenter that was started empty', () => {
+  const started = onEach(running, () => ({ snapshots: folder(archive(10, { beforeLoss: true })) }));
+  const reminderIn = (facts: Facts) =>
+    planApply(topology, facts).issues.find(({ code }) => code === 'not-restored');
+
+  it('has a reminder in every plan, even before its servers answer', () => {
+    for (const facts of [started, onEach(started, () => ({ agent: undefined }))])
+      expect(english(reminderIn(facts)?.hint ?? '')).toMatch(
+        /snapshot restore FILE \w+:2026-01-10T03-00-00Z/,
+      );
+  });
+
+  it('has none after a restore', () => {
+    const end = { at: '2026-01-11T00:00:00.000Z', result: 'done', changed: 1 };
+    const restored = onEach(started, ({ workdir }) => ({
+      workdir: { ...workdir, runs: [{ ...run('apply', 'done'), operation: 'restore', end }] },
+    }));
+    expect([restored, running].map(reminderIn)).toEqual([undefined, undefined]);
+  });
+});
+
 describe('servers that have started a new cluster by themselves', () => {
   const restarted = onEach(running, ({ agent }) => ({ agent: { ...agent, lastIndex: 20 } }));
 

@@ -234,7 +234,7 @@ export async function applyPlan(
           : [],
       ),
       ...plan.issues.flatMap(({ code, message, hint = '' }) =>
-        (code === 'dns-opt-in' || code === 'data-lost') && ended.result === 'done'
+        ['dns-opt-in', 'data-lost', 'not-restored'].includes(code) && ended.result === 'done'
           ? [msg`${message}. ${hint}`]
           : [],
       ),

@@ -6,7 +6,7 @@ import { statePath } from '../../../shared/desired/paths.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { type HostHealth, workSummary } from '../../../shared/live/survey.js';
 import type { HostState, ListenerFacts } from '../../../shared/plan/facts.js';
-import { hasMovedServers, recordedDatacenter } from '../../../shared/plan/lost-data/record.js';
+import { hasMovedServers, lastRestore, recordedDatacenter } from '../../../shared/plan/lost-data/record.js';
 import type { WorkSummary } from '../../../shared/plan/open-work/rules.js';
 import { type FolderFacts, isFolderOf, timeOfArchive } from '../../../shared/probes/snapshot-folder.js';
 import { complete, type Reading, visibleIn } from '../../../shared/reading.js';
@@ -172,8 +172,7 @@ export async function readHostHealth(
     ...defined({
       folder: ownFolderIn(all, id, state),
       datacenter: recordedDatacenter(topology, own, record),
-      restoredAt: runs.findLast(({ operation, end }) => operation === 'restore' && end?.result === 'done')
-        ?.end?.at,
+      restoredAt: lastRestore(runs),
       serversMoved: hasMovedServers(topology, identity.lineage) || undefined,
     }),
   };

@@ -1,4 +1,4 @@
-/** Reads whether a server that shows no working cluster still has its data. */
+/** Reads whether a server that shows no working cluster still has its data, and the snapshots that only root can read. */
 
 import type Docker from 'dockerode';
 import { snapshotPaths } from '../../../shared/desired/snapshot-folder.js';
@@ -42,13 +42,17 @@ export async function readServerData(
   if (host.unmanaged !== undefined || health.adopting) return undefined;
   await ready;
   const view = observer.view(source);
-  if (leaderIn(view) !== '' && view.self.state === 'complete') return undefined;
+  const isWorking = leaderIn(view) !== '' && view.self.state === 'complete';
+  const isFolderRead = health.folder?.unread !== true;
+  if (isWorking && isFolderRead) return undefined;
   const { topology, readsAsRoot } = observer.access;
   return await observer.on(host.name, signal, async (connection: HostConnection) => {
     const run = scriptRunner(connection, readsAsRoot);
     const container = containerOf(await containers(connection), topology.id, node);
-    const data = await dataOn(run, await connection.docker(), topology, container);
-    if (health.folder?.unread !== true) return data;
+    const data = isWorking
+      ? { isEmpty: false }
+      : await dataOn(run, await connection.docker(), topology, container);
+    if (isFolderRead) return data;
     const { folder } = snapshotPaths(topology.id, topology.workdir);
     const found = parseSnapshotFolder(sections(await run(snapshotFolderScript('"$1"'), [folder])));
     return (found?.owner ?? topology.id) === topology.id ? { ...data, folder: found } : data;

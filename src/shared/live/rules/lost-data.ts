@@ -1,9 +1,10 @@
 /** The rule on datacenters that have lost their data. */
 
 import { MANAGEMENT_TOKEN } from '../../desired/index.js';
-import { lossHint, lossText, restoring } from '../../plan/lost-data/text.js';
+import { lossHint, lossText, unrestoredHint, unrestoredText } from '../../plan/lost-data/text.js';
 import {
   type HostFolder,
+  indexOf,
   lossOf,
   newestSnapshot,
   type ServerData,
@@ -86,15 +87,10 @@ export const LOST_DATA_RULE = rule({
     const restores = records.flatMap(
       ({ datacenter, restoredAt }) => (datacenter === seen.name && restoredAt) || [],
     );
-    const spared = unrestoredSnapshot(servers, folders, restores.sort().at(-1));
+    const index = indexOf(servers);
+    const spared = index === undefined ? undefined : unrestoredSnapshot(folders, restores, index);
     return [
-      spared &&
-        problem(
-          'not-restored',
-          place,
-          msg`${seen.name} runs without the data that it had before a loss. The last snapshot of that data is ${spared.name}`,
-          msg`Restore that snapshot to replace the current data${restoring(spared)}. If you no longer need the snapshot, delete it.`,
-        ),
+      spared && problem('not-restored', place, unrestoredText(seen.name, spared), unrestoredHint(spared)),
     ];
   },
 });

@@ -13,9 +13,17 @@ import type { KnownClusters } from '../lineage/types.js';
 import { openIn } from '../open-work/facts.js';
 import { aclSeen } from '../security/seen.js';
 import { isEmptyHost, runsServer, serversOn } from '../server-data.js';
-import { recordedDatacenter } from './record.js';
+import { lastRestore, recordedDatacenter } from './record.js';
 import type { LostDatacenter } from './text.js';
-import { type HostFolder, lossOf, newestSnapshot, type ServerData } from './verdict.js';
+import {
+  type HostFolder,
+  indexOf,
+  lossOf,
+  type NamedSnapshot,
+  newestSnapshot,
+  type ServerData,
+  unrestoredSnapshot,
+} from './verdict.js';
 
 /** Returns a host's folder of daily snapshots, if it is the cluster's own. */
 export function ownFolder(clusterId: string, found: HostFacts | undefined): HostFolder | undefined {
@@ -75,6 +83,18 @@ function serverData(
     const running = containers.find((one) => one.running && one.labels[CLUSTER_LABEL] === topology.id);
     return isRejected ? { rejectingId: running?.nodeId } : {};
   });
+}
+
+/** Returns the snapshot from before a loss that a datacenter has not got back. */
+export function unrestoredIn(topology: Topology, facts: Facts, name: string): NamedSnapshot | undefined {
+  const hosts = serverHostsIn(topology, name);
+  const folders = hosts.flatMap((host) => ownFolder(topology.id, facts[host]) ?? []);
+  const restores = hosts.flatMap((host) => {
+    const found = facts[host];
+    return found?.reachable === true ? (lastRestore(found.workdir.runs ?? []) ?? []) : [];
+  });
+  const addresses = hosts.map((host) => hostOf(topology, host).advertise);
+  return unrestoredSnapshot(folders, restores, indexOf(serverData(topology, facts, name, addresses)));
 }
 
 /** Returns the datacenters that provably had data, and have lost it. */

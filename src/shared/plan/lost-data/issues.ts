@@ -1,16 +1,39 @@
-/** The issue of a plan for a datacenter that has lost its data. */
+/** The issues of a plan for a datacenter that has lost its data. */
 
 import { msg } from '../../text/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { Draft } from '../draft.js';
-import { lossHint, lossText, restoreHint } from './text.js';
+import { unrestoredIn } from './facts.js';
+import { acceptedLossText, lossHint, lossText, restoreHint, unrestoredHint, unrestoredText } from './text.js';
+
+/** The run that started a datacenter empty may have been interrupted before it advised the restore. */
+function remindOfRestores(builder: PlanBuilder, { topology, facts, lost }: Draft): void {
+  for (const { name } of topology.datacenters) {
+    if (lost.some(({ datacenter }) => datacenter === name)) continue;
+    const spared = unrestoredIn(topology, facts, name);
+    if (spared === undefined) continue;
+    builder.issue({
+      severity: 'warning',
+      code: 'not-restored',
+      message: unrestoredText(name, spared),
+      hint: unrestoredHint(spared),
+    });
+  }
+}
 
 /** Blocks a plan that would set up a datacenter without the data that it had, unless the user has asked for that. */
-export function lostDataIssues(builder: PlanBuilder, { topology, lost, options }: Draft): void {
+export function lostDataIssues(builder: PlanBuilder, draft: Draft): void {
+  const { topology, lost, options } = draft;
+  remindOfRestores(builder, draft);
   for (const one of lost) {
     const issue = { code: 'data-lost', message: lossText(one) } as const;
     if (options.startEmpty?.includes(one.datacenter)) {
-      builder.issue({ ...issue, severity: 'warning', hint: restoreHint(one.newest) });
+      builder.issue({
+        ...issue,
+        severity: 'warning',
+        message: acceptedLossText(one),
+        hint: restoreHint(one.newest),
+      });
       continue;
     }
     // These plans start no server without data.

@@ -12,16 +12,29 @@ export interface LostDatacenter {
   readonly newest: NamedSnapshot | undefined;
 }
 
+const withNewest = (what: Message, newest: NamedSnapshot | undefined): Message =>
+  newest === undefined ? what : msg`${what}. The newest snapshot is ${newest.name}`;
+
 export function lossText({ datacenter, loss, newest }: LostDatacenter): Message {
   const what =
     loss === 'empty'
       ? msg`${datacenter} has lost its data: none of its servers has any`
       : msg`${datacenter} has lost its data: its servers have started a new, empty cluster`;
-  return newest === undefined ? what : msg`${what}. The newest snapshot is ${newest.name}`;
+  return withNewest(what, newest);
 }
 
+/** Returns the words for a loss that the user has accepted. They appear both before and after the run. */
+export const acceptedLossText = ({ datacenter, newest }: LostDatacenter): Message =>
+  withNewest(msg`${datacenter} has lost its data, and continues as an empty cluster`, newest);
+
+export const unrestoredText = (datacenter: string, { name }: NamedSnapshot): Message =>
+  msg`${datacenter} runs without the data that it had before a loss. The last snapshot of that data is ${name}`;
+
+export const unrestoredHint = (spared: NamedSnapshot): Message =>
+  msg`Restore that snapshot to replace the current data${restoring(spared)}. If you no longer need the snapshot, delete it.`;
+
 /** Returns the action that restores exactly this snapshot, which need not be the newest. */
-export function restoring({ name }: NamedSnapshot): Message {
+function restoring({ name }: NamedSnapshot): Message {
   const words = ['raftyard', 'snapshot', 'restore', 'FILE', name];
   return suggestCommand('snapshot-restore', commandLine(words), words);
 }

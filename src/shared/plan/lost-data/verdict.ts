@@ -27,7 +27,7 @@ const newestOfEach = (folders: readonly HostFolder[]): FolderArchive[] =>
   folders.flatMap(({ archives: [newest] }) => (newest !== undefined && newest.index > 0 ? newest : []));
 
 /** Returns the highest Raft index of the servers that have data; undefined unless all of them report one. */
-function indexOf(servers: readonly ServerData[]): number | undefined {
+export function indexOf(servers: readonly ServerData[]): number | undefined {
   const withData = servers.filter(({ isEmpty }) => !isEmpty);
   const indexes = withData.flatMap(({ index }) => index ?? []);
   return indexes.length > 0 && indexes.length === withData.length ? Math.max(...indexes) : undefined;
@@ -87,15 +87,15 @@ export function newestSnapshot(
 /**
  * Returns the newest archive from before a loss that the running servers have not got back. They soon pass the index of a young cluster, so
  * until the next daily snapshot, the lack of a restore counts too.
- * @param restoredAt when Raftyard last restored the datacenter, ISO 8601
+ * @param restores when each host saw Raftyard's last restore of the datacenter, ISO 8601
+ * @param index the servers' highest Raft index; without it, only the newest archives count
  */
 export function unrestoredSnapshot(
-  servers: readonly ServerData[],
   folders: readonly HostFolder[],
-  restoredAt = '',
+  restores: readonly string[],
+  index = Number.POSITIVE_INFINITY,
 ): NamedSnapshot | undefined {
-  const index = indexOf(servers);
-  if (index === undefined) return undefined;
+  const restoredAt = restores.toSorted().at(-1) ?? '';
   const isMissing = (one: FolderArchive, position: number): boolean =>
     one.beforeLoss && timeOfArchive(one.file) > restoredAt && (one.index > index || position === 0);
   return newestOf(

@@ -213,6 +213,13 @@ export function addTimerRemoval(
   const archives = snapshots === 'deleted' && !isOthers;
   const leaves = snapshots === 'left' && own !== undefined;
   if (!runs && !archives && !leaves) return;
+  if (leaves)
+    lane.builder.issue({
+      severity: 'note',
+      code: 'data-kept',
+      host: node.host,
+      message: msg`The daily snapshots in ${folder} are kept. They contain all keys and tokens`,
+    });
   lane.add(
     {
       kind: 'snapshot-timer',
