@@ -17,8 +17,11 @@ export interface HostRecord {
 const wasDeployed = (runs: readonly PastRun[]): boolean =>
   runs.findLast(({ kind, end }) => kind === 'destroy' || end?.result === 'done')?.kind === 'apply';
 
+/** A host's record also names the operation of a run that was not a plain apply. */
+type NamedRun = PastRun & { readonly operation?: string | undefined };
+
 /** Returns when Raftyard last finished a restore, in ISO 8601. */
-export const lastRestore = (runs: readonly PastRun[]): string | undefined =>
+export const lastRestore = (runs: readonly NamedRun[]): string | undefined =>
   runs.findLast(({ operation, end }) => operation === 'restore' && end?.result === 'done')?.end?.at;
 
 /** Returns the datacenter of a host's agent or former server, if its record shows that it was deployed, and not destroyed. */
