@@ -11,6 +11,7 @@ import { pack } from 'tar-stream';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { consulApi } from '../../../src/main/consul/client.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
+import { recordCluster } from '../../../src/main/store/cluster-identities.js';
 import {
   deleteSnapshot,
   findSnapshot,
@@ -167,6 +168,14 @@ describe('the store', () => {
       await save(11, 'a', 500);
       for (const day of [12, 13, 14]) await save(day, server, index + (day - 12) * 100);
       expect(await save(15, server, 2000)).toEqual([11, 14, 15]);
+    });
+
+    it('sees none in servers that were replaced while the cluster ran', async () => {
+      const save = saving('af6e1b9a');
+      await recordCluster('af6e1b9a-0000-4000-8000-000000000000', { servers: ['a', 'b'] });
+      await save(10, 'a', 490);
+      await save(11, 'b', 500);
+      expect(await save(12, 'b', 600)).toEqual([11, 12]);
     });
 
     it('keeps the oldest and the two newest of those, and every last copy from a host', async () => {

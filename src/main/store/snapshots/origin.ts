@@ -17,12 +17,14 @@ export function isOfOtherCluster(snapshot: Origin, known: RecordedCluster | null
   return ids.length === 0 ? known.number > 0 : !shareServer(ids, [...known.servers, ...known.federated]);
 }
 
-/** Returns whether two snapshots are of one deployment. Without lineages, only a common server proves it, or servers that were followed. */
+/** Returns whether two snapshots have a common server, or servers that were seen to replace each other in a running cluster. */
+export const haveSameServers = (a: Origin, b: Origin, known: RecordedCluster | null): boolean =>
+  shareServer(serverIdsOf(a), serverIdsOf(b)) ||
+  [a, b].every((one) => shareServer(serverIdsOf(one), known?.servers ?? []));
+
+/** Returns whether two snapshots are of one deployment. Without lineages, only their servers prove it. */
 export function haveSameOrigin(a: Origin, b: Origin, known: RecordedCluster | null): boolean {
   if (a.datacenter !== b.datacenter) return false;
   if (a.lineage !== undefined && b.lineage !== undefined) return a.lineage === b.lineage;
-  return (
-    shareServer(serverIdsOf(a), serverIdsOf(b)) ||
-    [a, b].every((one) => shareServer(serverIdsOf(one), known?.servers ?? []))
-  );
+  return haveSameServers(a, b, known);
 }

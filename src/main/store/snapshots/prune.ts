@@ -2,25 +2,29 @@
 
 import type { StoredSnapshot } from '../../../shared/snapshots/index.js';
 import { ownSnapshots } from '../../../shared/snapshots/label.js';
-import { acceptedCluster, shareServer } from '../cluster-identities.js';
+import { acceptedCluster, type RecordedCluster } from '../cluster-identities.js';
 import { amendRecord, deleteSnapshot, listSnapshots } from './index.js';
-import { haveSameOrigin, serverIdsOf } from './origin.js';
+import { haveSameOrigin, haveSameServers, serverIdsOf } from './origin.js';
 
 /** Returns whether the data of a snapshot was lost before a later one: the Raft index went back, or no server remained. */
-function isLoss(before: StoredSnapshot, after: StoredSnapshot): boolean {
+function isLoss(before: StoredSnapshot, after: StoredSnapshot, known: RecordedCluster | null): boolean {
   // A stale snapshot may come from a server that lags.
   if (after.index < before.index && !after.stale) return true;
-  const ids = serverIdsOf(before);
-  return ids.length > 0 && !shareServer(ids, serverIdsOf(after));
+  return serverIdsOf(before).length > 0 && !haveSameServers(before, after, known);
 }
 
 /**
  * Returns the last snapshot from before each loss. The new one must confirm the loss, because a wrong clock can mix up the others.
  * @param earlier newest first
  */
-const beforeLosses = (earlier: readonly StoredSnapshot[], saved: StoredSnapshot): StoredSnapshot[] =>
+const beforeLosses = (
+  earlier: readonly StoredSnapshot[],
+  saved: StoredSnapshot,
+  known: RecordedCluster | null,
+): StoredSnapshot[] =>
   earlier.filter(
-    (one, at) => one.beforeLoss || (isLoss(one, earlier[at - 1] ?? saved) && isLoss(one, saved)),
+    (one, at) =>
+      one.beforeLoss || (isLoss(one, earlier[at - 1] ?? saved, known) && isLoss(one, saved, known)),
   );
 
 /**
@@ -40,7 +44,7 @@ export async function pruneSnapshots(saved: StoredSnapshot, keep: number): Promi
       Date.parse(one.takenAt) <= now &&
       haveSameOrigin(one, saved, known),
   );
-  const spared = beforeLosses(earlier, saved);
+  const spared = beforeLosses(earlier, saved, known);
   for (const { path, beforeLoss } of spared) if (!beforeLoss) await amendRecord(path, { beforeLoss: true });
   // Of more than three from before losses, the oldest and the two newest stay.
   const old = [...earlier.filter((one) => !spared.includes(one)).slice(keep - 1), ...spared.slice(2, -1)];
