@@ -40,7 +40,7 @@ jobs:
         if: runner.os == 'Linux'
         run: |
           sudo apt-get update
-          sudo apt-get install -y --no-install-recommends fish tcsh shellcheck xvfb xauth libnotify4 libsecret-1-0 libx11-xcb1
+          sudo apt-get install -y --no-install-recommends fish tcsh busybox shellcheck xvfb xauth libnotify4 libsecret-1-0 libx11-xcb1
           # Chromium's sandbox needs user namespaces, which Ubuntu allows only for installed apps.
           sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: npm test -- --part lint

@@ -46,7 +46,7 @@ jobs:
       - name: Prepare Ubuntu
         run: |
           sudo apt-get update
-          sudo apt-get install -y --no-install-recommends fish tcsh shellcheck
+          sudo apt-get install -y --no-install-recommends fish tcsh busybox shellcheck
       - run: node scripts/setup.mjs
       - run: npm run test:generated -- --shard=${{ matrix.shard }}
 

@@ -18,7 +18,7 @@ const SLOW_UNIT_FILES = JSON.parse(
  * @type {import('./test-parts.mjs').Part[]}
  */
 const PARTS = [
-  { name: 'lint', title: 'Lint', suite: 'quick' },
+  { name: 'lint', title: 'Lint', suite: 'quick', programs: { shellcheck: 'shellcheck' } },
   {
     name: 'story',
     title: 'Stories',
@@ -34,7 +34,13 @@ const PARTS = [
     suite: 'quick',
     project: 'unit',
     slowFiles: SLOW_UNIT_FILES,
-    programs: { ssh: 'openssh-client', shellcheck: 'shellcheck', fish: 'fish', tcsh: 'tcsh' },
+    programs: {
+      ssh: 'openssh-client',
+      shellcheck: 'shellcheck',
+      fish: 'fish',
+      tcsh: 'tcsh',
+      busybox: 'busybox',
+    },
   },
   {
     name: 'integration',
