@@ -2,8 +2,20 @@
 import { realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 
+/** The tables of the programs that run on hosts. */
+const PROGRAMS = [
+  'programs/api-guard',
+  'programs/docker-restart',
+  'programs/drain',
+  'programs/handover-watchdog',
+  'programs/library',
+  'programs/resolver-watchdog',
+  'programs/snapshot',
+];
+
 /** These use GNU tools, /proc or /dev/full, mostly to run the scripts that are meant for hosts. */
 const LINUX = [
+  ...PROGRAMS,
   'cli/apply',
   'cluster/data-backup',
   'cluster/file-batches',
@@ -21,7 +33,6 @@ const LINUX = [
   'export/fail-closed',
   'export/resolver',
   'export/setup',
-  'features/adoption/watchdog',
   'firewall/bus',
   'host/exec',
   'host/round-trips',
@@ -29,7 +40,6 @@ const LINUX = [
   'operations/every-operation',
   'operations/open-work',
   'plan/earlier-script',
-  'plan/snapshot-script',
   'plan/snapshots',
   'preflight/changeable',
   'preflight/gossip-key',
@@ -77,6 +87,7 @@ const POSIX = [
 
 const BY_PROGRAM = {
   shellcheck: ['export/export', 'export/resolver', 'export/setup', 'doctor/repairs'],
+  busybox: PROGRAMS,
   fish: ['host/shell'],
   tcsh: ['host/shell'],
 };

@@ -18,7 +18,7 @@ past_archives() {
 # Prints the Raft index of an archive and the IDs of its servers, or nothing if it is damaged.
 # Only the first line with an index counts: that is meta.json, which contains none of the users' data.
 raft_state() {
-  { gzip -dc < "$1" | head -c 65536 | LC_ALL=C tr -cd '[:print:]\\n'; } 2> /dev/null |
+  { gzip -dc < "$1" | head -c 65536 | LC_ALL=C tr -cd '\\n -~'; } 2> /dev/null |
     awk -F '"Suffrage":[0-9]+,"ID":"' 'match($0, /"Index":[0-9]+/) {
       printf "%s", substr($0, RSTART + 8, RLENGTH - 8)
       for (i = 2; i <= NF; i++) printf " %s", substr($i, 1, index($i, "\\"") - 1)

@@ -78,7 +78,7 @@ describe('a part', () => {
   });
 
   it('installs the programs of test:more only for that suite', () => {
-    expect(needsOf(select('--part lint,launch,packaging')).programs).toEqual({});
+    expect(needsOf(select('--part launch,packaging')).programs).toEqual({});
     expect(needsOf(select('--more --part packaging')).programs).toEqual({ mmdebstrap: 'mmdebstrap' });
   });
 
@@ -161,7 +161,7 @@ describe('unit tests that cannot run', () => {
   });
 
   it('are listed once, with the missing program', () => {
-    expect(unsupportedUnitTests('linux', (program) => program === 'shellcheck')).toEqual([
+    expect(unsupportedUnitTests('linux', (program) => !['fish', 'tcsh'].includes(program))).toEqual([
       { file: 'tests/unit/host/shell.test.ts', needs: 'fish' },
     ]);
   });

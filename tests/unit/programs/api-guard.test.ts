@@ -1,0 +1,124 @@
+/** The decisions of the program that keeps other machines from the HTTP API. */
+import { describe, expect, it } from 'vitest';
+import { guardFiles, guardLayout } from '../../../src/shared/capabilities/container-api/desired/guard.js';
+import { POSIX_SHELLS, type Shell, StubbedHost } from './stubbed-host.js';
+
+const LAYOUT = guardLayout('0a1b2c3d-0000-4000-8000-000000000000', '/opt/consul');
+
+/** Keeps the table in a file. It cannot hold a table. */
+const NFT = `case $* in
+  *list*) cat /run/nft ;;
+  '-f -') cat >/run/nft ;;
+  delete*) rm /run/nft ;;
+  *) exit 1 ;;
+esac`;
+
+const IPTABLES = `case $4:$5 in
+  -S:) cat /run/jump /run/chain; true ;;
+  -S:*) [ -e /run/chain ] ;;
+  -C:*) [ -e /run/jump ] ;;
+  -I:*) shift 4; echo "-A $*" >/run/jump ;;
+  -D:*) rm /run/jump ;;
+  -X:*) rm /run/chain ;;
+esac`;
+
+const BOTH = { nft: NFT, iptables: IPTABLES, 'iptables-restore': 'grep ^-A >/run/chain' };
+const NO_NFT = { nft: null };
+
+/** The rules that the host has before the run. */
+type Before = 'none' | 'set';
+type Stubs = Record<string, string | null>;
+
+function hostWith(shell: Shell, stubs: Stubs = {}, bridge = 'docker0') {
+  const host = new StubbedHost(shell);
+  host.write(LAYOUT.script, guardFiles(LAYOUT, bridge)[0].content);
+  host.write('/run/started', '');
+  host.stub({ ...BOTH, ...stubs });
+  /** Returns the exit code, the changes, and the rules that exist afterwards. */
+  const run = async (...args: string[]): Promise<string> => {
+    const { code, calls } = await host.run(LAYOUT.script, args);
+    const changes = calls.flatMap(
+      (call) => /^nft (?:-f|delete)|^iptables-restore|(?<=mangle )-[IFX]/.exec(call) ?? [],
+    );
+    const rules = ['nft', 'chain', 'jump'].filter((name) => host.read(`/run/${name}`) !== undefined);
+    return `${code}; ${changes.join(', ')}; ${rules.join(', ')}`;
+  };
+  return { host, run };
+}
+
+describe.each(POSIX_SHELLS)('under %s, the guard', (shell) => {
+  // biome-ignore format: one case per line
+  it.each<[string, Stubs, Before, string[], string]>([
+    ['prefers nftables', {}, 'none', [], '0; nft -f; nft'],
+    ['changes nothing in a second run', {}, 'set', [], '0; ; nft'],
+    ['uses iptables without nft', NO_NFT, 'none', [], '0; iptables-restore, -I; chain, jump'],
+    ['changes nothing in a second run with iptables', NO_NFT, 'set', [], '0; ; chain, jump'],
+    ['uses iptables if nft fails', { nft: 'exit 1' }, 'none', [], '0; nft -f, iptables-restore, -I; chain, jump'],
+    ['repeats iptables-restore without -w', { ...NO_NFT, 'iptables-restore': '[ $1 = -n ] && grep ^-A >/run/chain' }, 'none', [], '0; iptables-restore, iptables-restore, -I; chain, jump'],
+    ['fails if iptables-restore does', { ...NO_NFT, 'iptables-restore': 'exit 1' }, 'none', [], '1; iptables-restore, iptables-restore; '],
+    ['fails if iptables does', { ...NO_NFT, iptables: 'exit 1' }, 'none', [], '1; iptables-restore, -I; chain'],
+    ['finds its rules', {}, 'set', ['--check'], '0; ; nft'],
+    ['misses its rules', {}, 'none', ['--check'], '1; ; '],
+    ['does not take unreadable rules as set', { nft: 'exit 1', iptables: 'exit 1' }, 'none', ['--check'], '1; ; '],
+    ['removes its table', {}, 'set', ['--remove'], '0; nft delete; '],
+    ['removes its chain', NO_NFT, 'set', ['--remove'], '0; -F, -X; '],
+    ['removes nothing twice', {}, 'none', ['--remove'], '0; ; '],
+    ['fails if it cannot remove its table', { nft: `[ $1 != delete ] && ${NFT}` }, 'set', ['--remove'], '1; nft delete; nft'],
+    ['refuses an unknown option', {}, 'none', ['--set; id'], '2; ; '],
+  ])('%s', async (_, stubs, before, args, expected) => {
+    const { run } = hostWith(shell, stubs);
+    if (before === 'set') await run();
+    expect(await run(...args)).toBe(expected);
+  });
+
+  it.each([
+    [
+      {},
+      '/run/nft',
+      /iifname "br-ex" drop\niifname "lo" accept\niifname "br-a0" accept\n.*"br-f\*" accept\ndrop\n.*dport 8500 jump/s,
+    ],
+    [
+      NO_NFT,
+      '/run/chain',
+      /-i br-ex -j DROP\n.*-i lo -j RETURN\n.*-i br-a0 -j RETURN\n.*-i br-f\+ -j RETURN\n-A \w+ -j DROP\n$/s,
+    ],
+  ])('drops a new interface that is named like a bridge of Docker: %#', async (stubs, file, rules) => {
+    const { host, run } = hostWith(shell, stubs, 'br-a0');
+    await run();
+    for (const name of ['br-0123456789ab', 'br-a0']) host.write(`/sys/class/net/${name}`, '');
+    expect(await run('--check')).toMatch(/^0/);
+    for (const name of ['br-a$(id)', 'br-ex']) host.write(`/sys/class/net/${name}`, '');
+    expect(await run('--check')).toMatch(/^1/);
+    await run();
+    expect(host.read(file)).toMatch(rules);
+    expect(host.read(file)).toContain('br-a$(id)');
+    expect(host.read(file)).not.toContain('br-0123456789ab');
+  });
+
+  it('sets the rules again after a flush, and only then', async () => {
+    const sleep = `[ $1 = 5 ] || exec sleep $1
+      echo >>/run/rounds
+      case $(($(wc -l </run/rounds))) in 2) rm /run/nft ;; 4) exit 1 ;; esac`;
+    const { run } = hostWith(shell, { sleep });
+    await run();
+    expect(await run('--watch')).toBe('0; nft -f; nft');
+  });
+
+  it.each([
+    [
+      'holds a second copy',
+      '',
+      /^add table ip \w+_held \{ flags owner; .*"lo" accept;.*drop; \};.*dport 8500 jump/,
+    ],
+    ['holds none if the boot file is a saved ruleset', 'chain DOCKER {', /^none/],
+  ])('%s', async (_, saved, held) => {
+    const { host, run } = hostWith(shell, {
+      nft: `case $1 in -c) cat ;; -i) head -n 1 >/run/line; mv /run/line /run/held; exec sleep 30 ;; *) ${NFT} ;; esac`,
+      sleep: `[ $1 = 5 ] || { echo none >/run/line; mv /run/line /run/held; exec sleep 30; }
+        until [ -e /run/held ]; do sleep 0.01; done; exit 1`,
+    });
+    host.write('/etc/nftables.conf', saved);
+    await run('--watch');
+    expect(host.read('/run/held')).toMatch(held);
+  });
+});
