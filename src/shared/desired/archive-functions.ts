@@ -1,46 +1,16 @@
-/** What the timer's script and Raftyard's own scripts know about a folder of daily snapshots. */
+/** What the timer's program and Raftyard's own scripts know about a folder of daily snapshots. */
 
+import { assignments } from '../shell/program.js';
+import ARCHIVES from './archives.sh?raw';
 import { BESIDE_SNAPSHOTS, FOLDER_MARKS } from './snapshot-folder.js';
 
-/** POSIX sh functions for the archives in the current directory. */
-export const ARCHIVE_FUNCTIONS = `# Prints the archives, oldest first. An archive's name is its time.
-all_archives() {
-  for name in 20[0-9][0-9]-[01][0-9]-[0-3][0-9]T[0-2][0-9]-[0-5][0-9]-[0-6][0-9]Z.snap; do
-    if [ -f "$name" ] && [ ! -L "$name" ]; then echo "$name"; fi
-  done
-}
+export { ARCHIVES };
 
-# Leaves out the archives that a wrong clock has dated in the future.
-past_archives() {
-  all_archives | awk -v now="$(date -u +%Y-%m-%dT%H-%M-%SZ).snap" '$0 <= now'
-}
+export const ARCHIVE_VALUES = {
+  owner_file: FOLDER_MARKS.owner,
+  record_file: BESIDE_SNAPSHOTS.record,
+  kit_file: BESIDE_SNAPSHOTS.kit,
+};
 
-# Prints the Raft index of an archive and the IDs of its servers, or nothing if it is damaged.
-# Only the first line with an index counts: that is meta.json, which contains none of the users' data.
-raft_state() {
-  { gzip -dc < "$1" | head -c 65536 | LC_ALL=C tr -cd '\\n -~'; } 2> /dev/null |
-    awk -F '"Suffrage":[0-9]+,"ID":"' 'match($0, /"Index":[0-9]+/) {
-      printf "%s", substr($0, RSTART + 8, RLENGTH - 8)
-      for (i = 2; i <= NF; i++) printf " %s", substr($i, 1, index($i, "\\"") - 1)
-      print ""
-      exit
-    }'
-}
-
-# Prints the ID of the cluster whose archives or recovery kit are here, if that is recorded.
-folder_owner() {
-  [ -n "$(all_archives)" ] || [ -f ${BESIDE_SNAPSHOTS.kit} ] || return 0
-  if [ -s ${FOLDER_MARKS.owner} ]; then
-    read -r id < ${FOLDER_MARKS.owner} || true
-    echo "$id"
-  elif [ -f ${BESIDE_SNAPSHOTS.record} ]; then
-    sed -n 's/^    "id": "\\([^"]*\\)".*/\\1/p' ${BESIDE_SNAPSHOTS.record} | head -n 1
-  fi
-}
-
-# Gives the folder the time of its newest archive. Other users than root can read only that.
-keep_time() {
-  latest=$(past_archives | tail -n 1)
-  if [ -n "$latest" ]; then touch -c -r "$latest" .; else TZ=UTC0 touch -c -t 197001010000 .; fi
-}
-`;
+/** The functions of archives.sh, with their values. */
+export const ARCHIVE_FUNCTIONS = assignments(ARCHIVE_VALUES) + ARCHIVES;

@@ -44,11 +44,7 @@ function pullFunction({ from, user }: DesiredImage): string[] {
 }
 
 /** Returns the shell test whether the host has the image: by name, or by digest if it is pinned. */
-export function presence(
-  run: string,
-  { digest }: DesiredImage,
-  proven: string,
-): { lines: string[]; test: string } {
+function presence(run: string, { digest }: DesiredImage, proven: string): { lines: string[]; test: string } {
   if (digest === undefined) return { lines: [], test: `docker image inspect ${run} >/dev/null 2>&1` };
   return {
     lines: [

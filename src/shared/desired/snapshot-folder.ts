@@ -38,6 +38,13 @@ export const FOLDER_CONTENT: readonly string[] = [
   FOLDER_MARKS.owner,
 ];
 
+/** Shell patterns for what an interrupted write leaves in the folder. */
+export const UNFINISHED_FILES = [
+  '.new',
+  '.*.new',
+  ...Object.values(BESIDE_SNAPSHOTS).map((name) => `${name}.new`),
+].join(' ');
+
 /** Host paths of a cluster's timer and snapshots. */
 export interface SnapshotPaths {
   /** Name of the systemd units, without the suffix. */

@@ -3,6 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { guardLayout } from '../../../src/shared/capabilities/container-api/desired/guard.js';
 import { desiredNodes, snapshotPaths } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
@@ -21,15 +22,17 @@ const IMPORTED = 'imported.json';
 /** Returns whether a step updates one of our programs on a host. A resolver reloads its settings, and keeps running. */
 function updatesProgram({ id, workdir }: Topology, { action }: Step): boolean {
   const { script, service } = snapshotPaths(id, workdir);
-  if (action.kind === 'file') return [script, service].includes(action.path);
-  if (action.kind === 'snapshot-timer') return action.on;
+  if (action.kind === 'file') return [script, service, guardLayout(id, workdir).script].includes(action.path);
+  if (action.kind === 'snapshot-timer' || action.kind === 'api-guard') return action.on;
   if (action.kind === 'resolver-run') return action.cause === 'settings';
   return action.kind === 'resolver-watchdog';
 }
 
 /** Returns the kinds of the steps that update each host. */
 const updatesOf = (version: string, topology: Topology, host: string): string[] => [
-  ...(topology.dns?.resolver && version !== '652b9840' ? ['resolver-run', 'resolver-watchdog'] : []),
+  ...(topology.api === 'containers' ? ['api-guard'] : []),
+  ...(topology.dns?.resolver && version !== '652b9840' ? ['resolver-run'] : []),
+  ...(topology.dns?.resolver ? ['resolver-watchdog'] : []),
   ...(desiredNodes(topology).some((node) => node.host === host && node.snapshots) ? ['snapshot-timer'] : []),
 ];
 
@@ -63,7 +66,7 @@ const secretsOf = ({ digests }: Recorded) => ({
 
 describe.each(VERSIONS)('a cluster deployed by %s', (version) => {
   it.each(readdirSync(join(FOLDER, version)))(
-    'plans no changes, except for updating its resolvers and snapshot scripts: %s',
+    'plans no changes, except for updating our programs on its hosts: %s',
     (form) => {
       const cluster = recorded(version, form);
       const plan = planApply(cluster.topology, cluster.facts, { secrets: secretsOf(cluster) });

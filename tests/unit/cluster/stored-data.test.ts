@@ -16,7 +16,7 @@ import { changesHost } from '../../../src/shared/plan/step-kinds.js';
 import { temporaryFolder } from '../../temporary.js';
 import { raftyard } from '../cli/fake-io.js';
 import { changed } from '../features/registrar/fixture.js';
-import { FIXTURES, planBesideTimers, recordedCluster, withUpdatedTimers } from '../plan/recorded.js';
+import { FIXTURES, planBesideUpdates, recordedCluster, withUpdatedPrograms } from '../plan/recorded.js';
 import {
   digestsIn,
   expectWholeJournal,
@@ -29,7 +29,7 @@ import {
 const RELEASE = 'd4b97d6e';
 const { folder: STORED, home, text } = storedBy(RELEASE);
 const { topology, facts: recordedFacts } = recordedCluster('applications', 'unchanged', RELEASE);
-const facts = withUpdatedTimers(topology, recordedFacts);
+const facts = withUpdatedPrograms(topology, recordedFacts);
 
 let secrets: ClusterSecrets;
 
@@ -145,8 +145,8 @@ it.each([
   );
   const cluster = recordedCluster(form, situation, RELEASE);
   const options = { ...saved.options, ...(form === 'applications' ? { secrets: secrets.forPlan() } : {}) };
-  expect(isStillValid(saved.plan, planBesideTimers(cluster.topology, cluster.facts, options))).toBe(valid);
-  // The saved plan does not show the update of the timers' script.
+  expect(isStillValid(saved.plan, planBesideUpdates(cluster.topology, cluster.facts, options))).toBe(valid);
+  // The saved plan does not show the update of our programs.
   if (form === 'applications')
     expect(isStillValid(saved.plan, planApply(cluster.topology, cluster.facts, options))).toBe(false);
 });

@@ -38,8 +38,8 @@ const hostWith = (directory: string) =>
 const agentChanges = (steps: readonly Step[]) =>
   steps
     .filter(changesHost)
-    .filter(({ action }) => !/^(registrar|resolver|snapshot-timer|record)/.test(action.kind))
-    .filter(({ action }) => !('path' in action && /registrar|drain|snapshot/.test(action.path)))
+    .filter(({ action }) => !/^(api-guard|registrar|resolver|snapshot-timer|record)/.test(action.kind))
+    .filter(({ action }) => !('path' in action && /api-guard|registrar|drain|snapshot/.test(action.path)))
     .map(({ host, action }) => ({ host, action }));
 
 describe(`the default cluster of ${RELEASE}`, () => {

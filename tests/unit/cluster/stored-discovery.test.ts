@@ -12,10 +12,9 @@ import {
   upstreamIn,
 } from '../../../src/shared/capabilities/dns/desired/resolver.js';
 import { MANAGEMENT_TOKEN, READ_TOKEN, WRITE_TOKEN } from '../../../src/shared/desired/index.js';
-import { planApply } from '../../../src/shared/plan/index.js';
 import { changesHost } from '../../../src/shared/plan/step-kinds.js';
 import type { Step } from '../../../src/shared/plan/types.js';
-import { recordedCluster } from '../plan/recorded.js';
+import { planBesideUpdates, recordedCluster } from '../plan/recorded.js';
 import { expectWholeJournal, expectWholeState, PASSPHRASE, storedBy } from './stored-by.js';
 
 const RELEASE = '4c2b636b';
@@ -27,7 +26,8 @@ const secretsIn = async (vault: string): Promise<ClusterSecrets> =>
 
 describe(`the cluster with service discovery of ${RELEASE}`, () => {
   it('plans only an update of its companions, and reloads its resolvers', async () => {
-    const plan = planApply(topology, facts, { secrets: (await secretsIn('home/vault.json')).forPlan() });
+    const secrets = (await secretsIn('home/vault.json')).forPlan();
+    const plan = planBesideUpdates(topology, facts, { secrets });
     expect(plan.issues.filter(({ severity }) => severity === 'blocker')).toEqual([]);
     const isOfRegistrar = ({ action }: Step): boolean =>
       action.kind.startsWith('registrar-') ||

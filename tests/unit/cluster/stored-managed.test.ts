@@ -8,7 +8,7 @@ import { hasUsedSharedFile } from '../../../src/main/engine/secrets/shared-file.
 import { readRecord } from '../../../src/main/engine/state/adoption-record.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import { changeCount, isStillValid, planApply } from '../../../src/shared/plan/index.js';
-import { planBesideTimers, recordedCluster } from '../plan/recorded.js';
+import { planBesideUpdates, recordedCluster } from '../plan/recorded.js';
 import {
   digestsIn,
   expectWholeJournal,
@@ -51,7 +51,7 @@ describe.each([
       const { topology, facts } = recordedCluster(form, situation, RELEASE);
       const saved = savedPlanOf(RELEASE, `${form}-${situation}`);
       const secrets = (await access.of(topology, { create: false }))?.forPlan();
-      const plan = planBesideTimers(topology, facts, { ...saved.options, secrets });
+      const plan = planBesideUpdates(topology, facts, { ...saved.options, secrets });
       expect(changeCount(plan) === 0).toBe(situation === 'unchanged');
       expect(isStillValid(saved.plan, plan)).toBe(true);
     },

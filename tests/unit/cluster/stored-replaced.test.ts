@@ -6,10 +6,10 @@ import { LocalRecords } from '../../../src/main/engine/lineage/local-records.js'
 import { history } from '../../../src/main/features/history/read.js';
 import type { HostConnector } from '../../../src/main/host/types.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
-import { changeCount, isStillValid, planApply } from '../../../src/shared/plan/index.js';
+import { changeCount, isStillValid } from '../../../src/shared/plan/index.js';
 import { renderMessages } from '../../../src/shared/text/index.js';
 import type { Host } from '../../../src/shared/topology/types.js';
-import { recordedCluster } from '../plan/recorded.js';
+import { planBesideUpdates, recordedCluster } from '../plan/recorded.js';
 import {
   digestsIn,
   expectWholeJournal,
@@ -40,7 +40,7 @@ describe(`the cluster whose secrets ${RELEASE} replaced`, () => {
       const { topology, facts } = recordedCluster('replaced', situation, RELEASE);
       const saved = savedPlanOf(RELEASE, `replaced-${situation}`);
       const secrets = await ClusterSecrets.of(topology, await Vault.open(vault, PASSPHRASE));
-      const plan = planApply(topology, facts, { ...saved.options, secrets: secrets.forPlan() });
+      const plan = planBesideUpdates(topology, facts, { ...saved.options, secrets: secrets.forPlan() });
       expect(secrets.exposure).toBeUndefined();
       expect(changeCount(plan) === 0).toBe(situation === 'unchanged');
       expect(isStillValid(saved.plan, plan)).toBe(true);

@@ -1,10 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { containerEndpoint } from '../../../src/shared/capabilities/container-api/desired/endpoint.js';
-import {
-  guardFiles,
-  guardLayout,
-  releasedGuardScript,
-} from '../../../src/shared/capabilities/container-api/desired/guard.js';
+import { guardFiles, guardLayout } from '../../../src/shared/capabilities/container-api/desired/guard.js';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
@@ -13,6 +9,7 @@ import { discoveredSettings } from '../../../src/shared/plan/discovered.js';
 import { driftOf } from '../../../src/shared/plan/drift.js';
 import type { FirewallFacts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, planApply, rehearsalTopology } from '../../../src/shared/plan/index.js';
+import { changesHost } from '../../../src/shared/plan/step-kinds.js';
 import type { Plan, Step } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
 import { appliedFacts, bareFacts, threeServers } from '../plan/fixture.js';
@@ -148,26 +145,23 @@ describe('the guard', () => {
 });
 
 describe('a firewall that flushes the rules when it reloads', () => {
-  const released = releasedGuardScript(places, 'docker0');
-
   it.each([
-    ['held', undefined, []],
-    ['held', released, ['note api-reload-gap']],
-    ['lost', undefined, ['note api-reload-gap']],
-  ] as const)(
-    'is noted only if the host keeps no copy, and changes nothing: %s, %#',
-    (atReload, text, issues) => {
-      const plan = planApply(topology, applied({ atReload }, text));
-      expect([issuesOn(plan), changeCount(plan)]).toEqual([issues, 0]);
-      expect(plan.id).toBe(planApply(topology, applied({}, text)).id);
-    },
-  );
-
-  it('gets the current script once the service of a release was stopped', () => {
-    const plan = planApply(topology, applied({ atReload: 'held', watched: false }, released));
-    expect(stepsOf(plan, 'file')[0]?.action).toMatchObject(guardFiles(places, 'docker0')[0]);
-    expect([issuesOn(plan), stepsOf(plan, 'container-replace')]).toEqual([[], []]);
+    ['held', []],
+    ['lost', ['note api-reload-gap']],
+  ] as const)('is noted only if the host keeps no copy, and changes nothing: %s', (atReload, issues) => {
+    const plan = planApply(topology, applied({ atReload }));
+    expect([issuesOn(plan), changeCount(plan)]).toEqual([issues, 0]);
+    expect(plan.id).toBe(planApply(topology, applied()).id);
   });
+});
+
+it('updates the guard of a release without removing its rules or restarting an agent', () => {
+  const plan = planApply(topology, applied({ atReload: 'held' }, '# The script of a release.'));
+  const actions = plan.steps
+    .filter((step) => step.host === 'docker01' && changesHost(step))
+    .map(({ action }) => action);
+  expect(actions).toMatchObject([guardFiles(places, 'docker0')[0], { kind: 'api-guard', on: true }]);
+  expect(english(stepsOf(plan, 'api-guard')[0]?.before ?? '')).toContain('another version of the script');
 });
 
 describe('the host’s firewall', () => {

@@ -1,5 +1,5 @@
 /** The READMEs' manual steps never start an agent without the key that its document requires. */
-import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { RESTART_HOME } from '../../../src/shared/desired/engine-restart.js';
@@ -194,7 +194,11 @@ describe('consul-dns.sh', () => {
     program('ip', 'echo "3: docker0 inet 172.17.0.1/16 scope global"');
     const before = '{ "log-driver": "journald" }\n';
     writeFileSync(daemon, before);
-    symlinkSync('/dev/full', `${daemon}.new`);
+    // The disk is full for the first write.
+    program(
+      'cat',
+      `if [ /dev/stdout -ef ${daemon}.new ]; then rm "$0"; exec >/dev/full; fi; exec /bin/cat "$@"`,
+    );
     const full = run();
     expect(full.code).toBe(1);
     expect(full.stderr).toContain('nothing was changed');

@@ -124,9 +124,12 @@ it('does not restart Docker while a container with --rm runs, and keeps DNS unti
 
 it('has a detached part that knows Raftyard’s containers, and that shellcheck accepts', () => {
   const script = at(exportTopology(document(), 'ansible'), 'files/restart-docker.sh');
-  const [, input] = script.split(/.*END_OF_RESTART.*\n/);
+  const input = host.run(
+    script.replace(/restart_or_fail "\$1" ''\n$/, 'printf %s "$restart_program"'),
+  ).stdout;
   for (const label of OWN_LABELS) expect(input).toContain(`"${label}"`);
-  execFileSync('shellcheck', ['--shell=sh', '--severity=style', '-'], { input });
+  // No program needs every function of the library.
+  execFileSync('shellcheck', ['--shell=sh', '--severity=style', '--exclude=SC2317', '-'], { input });
 });
 
 it('pulls a pinned image through the mirror, in a script that shellcheck accepts', () => {

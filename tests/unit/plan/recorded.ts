@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { guardFilesOf } from '../../../src/shared/capabilities/container-api/export/files.js';
 import { FORMER_REGISTRAR_IMAGES } from '../../../src/shared/capabilities/registrar/desired/image.js';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
@@ -31,23 +32,27 @@ export const withFormerImage = (facts: Facts): Facts =>
       : {},
   );
 
-/** Returns the facts after the planned update of the script that saves daily snapshots. */
-export function withUpdatedTimers(topology: Topology, facts: Facts): Facts {
-  const nodes = desiredNodes(topology);
+/** Returns the facts after the planned update of the timer's and the guard's programs. */
+export function withUpdatedPrograms(topology: Topology, facts: Facts): Facts {
+  const programs = new Map(
+    desiredNodes(topology).map((node) => [
+      node.host,
+      [...(node.snapshots?.files ?? []), ...guardFilesOf(node)],
+    ]),
+  );
   return changed(facts, ({ host, workdir }) => {
-    const wanted = nodes.find((node) => node.host === host)?.snapshots?.files ?? [];
     const files = workdir.files.map((file) => {
-      const content = wanted.find(({ path }) => path === file.path)?.content;
+      const content = programs.get(host)?.find(({ path }) => path === file.path)?.content;
       return content === undefined ? file : { ...file, sha256: sha256Hex(content) };
     });
     return { workdir: { ...workdir, files } };
   });
 }
 
-/** Returns the plan for these facts without the update of that script, to compare it with a plan that a release saved. */
-export function planBesideTimers(topology: Topology, facts: Facts, options: PlanOptions): Plan {
+/** Returns the plan for these facts without that update, to compare it with a plan that a release saved. */
+export function planBesideUpdates(topology: Topology, facts: Facts, options: PlanOptions): Plan {
   const plan = {
-    ...planApply(topology, withUpdatedTimers(topology, facts), options),
+    ...planApply(topology, withUpdatedPrograms(topology, facts), options),
     factsDigest: factsDigest(facts),
   };
   return { ...plan, id: planId(plan) };

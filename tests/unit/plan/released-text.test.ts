@@ -12,7 +12,7 @@ import { planId } from '../../../src/shared/plan/identity.js';
 import { changeCount, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
-import { FIXTURES, planBesideTimers, recordedCluster } from './recorded.js';
+import { FIXTURES, planBesideUpdates, recordedCluster } from './recorded.js';
 
 const filesOf = ({ steps }: Plan): string[] =>
   steps.flatMap(({ action }) => (action.kind === 'file' ? action.content : []));
@@ -36,7 +36,7 @@ it('gives a plan with the new wording the ID that a release saved', () => {
     readFileSync(join(FIXTURES, 'saved-plans/d4b97d6e/applications-option.json'), 'utf8'),
   );
   const cluster = recordedCluster('applications', 'option', 'd4b97d6e');
-  const now = planBesideTimers(cluster.topology, cluster.facts, { ...saved.options, ...cluster.options });
+  const now = planBesideUpdates(cluster.topology, cluster.facts, { ...saved.options, ...cluster.options });
   expect(filesOf(now)[0]).toContain('# Check that Docker is installed and running.');
   expect(filesOf(now).map(releasedText)).toEqual(filesOf(saved.plan));
   expect(now.id).toBe(saved.plan.id);

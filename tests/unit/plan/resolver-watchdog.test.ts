@@ -11,7 +11,7 @@ import {
 } from '../../../src/shared/capabilities/dns/desired/host-servers.js';
 import { environmentFor } from '../../../src/shared/capabilities/dns/desired/image-options.js';
 import {
-  DNSMASQ_SERVERS,
+  DNSMASQ_FILES,
   sourceIn,
   upstreamIn,
 } from '../../../src/shared/capabilities/dns/desired/resolver.js';
@@ -148,7 +148,7 @@ describe.each(SOURCES)('a resolver that follows the %s', (source, topology) => {
         writeFileSync(join(cwd, name), text);
       const script = HOST_SERVERS_FUNCTION.replaceAll(UPLINK_FILE, 'uplink')
         .replace('/etc/resolv.conf', 'resolv')
-        .replace(DNSMASQ_SERVERS, 'cat dnsmasq');
+        .replace(DNSMASQ_FILES, 'dnsmasq');
       const output = [
         listed(resolv, 'resolv='),
         listed(uplink, 'uplink='),

@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { directoryOf, type Site, type SoleLog } from '../../../src/main/engine/state/adoption-record.js';
-import { watchdogScript } from '../../../src/main/operations/adopt/handover/watchdog-script.js';
+import { watchdogScript } from '../../../src/main/operations/adopt/handover/host/watchdog-script.js';
 import { DROP_IN_NAME } from '../../../src/shared/operations/adopt/steps.js';
 import { recordsOf } from '../features/adoption/fixture.js';
 import { POSIX_SHELLS, type Shell, StubbedHost } from './stubbed-host.js';

@@ -1,11 +1,10 @@
 /** Reads what `api: containers` depends on: Docker's default bridge, its zone in firewalld, and the guard. */
 
 import {
-  GUARD_FUNCTIONS,
+  guardFunctions,
   guardLayout,
   guardPaths,
 } from '../../../shared/capabilities/container-api/desired/guard.js';
-import { HOLD_FUNCTIONS } from '../../../shared/capabilities/container-api/desired/hold.js';
 import { DEFAULT_BRIDGE } from '../../../shared/desired/index.js';
 import { BUS_FUNCTIONS } from '../../../shared/shell/firewalld-bus.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
@@ -19,26 +18,26 @@ import { sections } from '../../host/script-sections.js';
 import type { CapabilityFacts, InspectedHost } from '../contract.js';
 
 /**
- * Read-only, run as root if possible. $1: the guard's name; $2: the bridge; $3: the active firewall; $4: the guard's service.
+ * Read-only, run as root if possible, after the guard's functions. $1: the active firewall; $2: the guard's service.
  * nftables.service flushes every table. The other firewalls flush only iptables, and ufw only its own chains.
  */
 const SCRIPT = `LC_ALL=C; export LC_ALL
 ${SEARCH_PATH}
 have() { command -v "$1" >/dev/null 2>&1; }
-${BUS_FUNCTIONS}${BRIDGE_ZONE_FUNCTIONS}${GUARD_FUNCTIONS}${HOLD_FUNCTIONS}guard=$1 bridge=$2
+${BUS_FUNCTIONS}${BRIDGE_ZONE_FUNCTIONS}
 if guard_is_set; then echo guard=set
 elif [ "$(id -u)" = 0 ] && ! nft list tables >/dev/null 2>&1 && ! iptables -w -t mangle -S INPUT >/dev/null 2>&1; then
   echo guard=impossible
 fi
-if systemctl is-active -q "$4" 2>/dev/null; then echo watched=yes; fi
+if systemctl is-active -q "$2" 2>/dev/null; then echo watched=yes; fi
 flushes() {
   case $1 in firewalld | iptables) have nft || return 0 ;; nftables) return 0 ;; esac
   systemctl is-active -q nftables 2>/dev/null
 }
-if [ "$(id -u)" = 0 ] && flushes "$3"; then
+if [ "$(id -u)" = 0 ] && flushes "$1"; then
   if can_hold; then echo reload=held; else echo reload=lost; fi
 fi
-[ "$3" != firewalld ] || bridge_over_bus "$2" || bridge_over_programs "$2"
+[ "$1" != firewalld ] || bridge_over_bus "$bridge" || bridge_over_programs "$bridge"
 exit 0
 `;
 
@@ -58,8 +57,8 @@ export async function containerApiFacts({
   const places = guardLayout(id, workdir);
   const { kind, active } = facts.firewall;
   const { stdout } = await connection.script(
-    SCRIPT,
-    [places.name, name ?? DEFAULT_BRIDGE, active ? kind : 'none', places.unit],
+    guardFunctions(places.name, name ?? DEFAULT_BRIDGE) + SCRIPT,
+    [active ? kind : 'none', places.unit],
     { ...options, root: 'if-possible' },
   );
   const all = sections(stdout);

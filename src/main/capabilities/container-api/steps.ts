@@ -1,6 +1,7 @@
 /** Step handlers of `api: containers`. */
 
-import { GUARD_FUNCTIONS } from '../../../shared/capabilities/container-api/desired/guard.js';
+import { guardFunctions } from '../../../shared/capabilities/container-api/desired/guard.js';
+import { DEFAULT_BRIDGE } from '../../../shared/desired/index.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import type { CheckAction, GuardAction } from '../../../shared/plan/capability-data/container-api.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
@@ -13,8 +14,9 @@ import { runAsRoot } from '../../engine/apply/steps/files.js';
 const ANSWER_MS = 30_000;
 const PAUSE_MS = 250;
 
-/** Does what the guard's script does with `--remove`, also if that file is gone. $1: the guard's name. */
-const REMOVE = `${SEARCH_PATH}\n${GUARD_FUNCTIONS}guard=$1\nguard_remove`;
+/** Does what the guard's script does with `--remove`, also if that file is gone. The bridge does not matter for that. */
+const removal = (guard: string): string =>
+  `${SEARCH_PATH}\n${guardFunctions(guard, DEFAULT_BRIDGE)}guard_remove`;
 
 /** Sets the guard's rules and enables its service, or disables the service and removes the rules. @throws RaftyardError command-failed */
 export async function setApiGuard(
@@ -24,7 +26,7 @@ export async function setApiGuard(
   if (!on) {
     if (unit !== undefined && (await connection.exec(['systemctl', 'cat', unit], { root: true })).code === 0)
       await runAsRoot(connection, ['systemctl', 'disable', '--now', unit]);
-    await runAsRoot(connection, ['sh', '-c', REMOVE, 'sh', guard]);
+    await runAsRoot(connection, ['sh', '-c', removal(guard)]);
     return 'done';
   }
   // Run directly first: systemd would keep the reason for a failure in its journal.

@@ -2,13 +2,13 @@
 
 import { randomBytes } from 'node:crypto';
 import type Docker from 'dockerode';
-import { RELOAD_FUNCTION } from '../../../shared/capabilities/dns/desired/reload-script.js';
 import {
   RESOLVER_LABEL,
   resolverName,
   resolverPaths,
   withLocalAgent,
 } from '../../../shared/capabilities/dns/desired/resolver.js';
+import { RELOAD_FUNCTION } from '../../../shared/capabilities/dns/desired/watchdog.js';
 import {
   holdWatchdog,
   installWatchdog,

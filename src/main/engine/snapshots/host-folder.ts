@@ -1,4 +1,5 @@
 /** The root-only directory of daily snapshots on a host: archives, and the metadata needed to restore them elsewhere. */
+
 import { ARCHIVE_FUNCTIONS } from '../../../shared/desired/archive-functions.js';
 import {
   BEFORE_LOSS,
@@ -6,9 +7,11 @@ import {
   FOLDER_CONTENT,
   FOLDER_MARKS,
   snapshotPaths,
+  UNFINISHED_FILES,
 } from '../../../shared/desired/snapshot-folder.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { isArchiveName, timeOfArchive } from '../../../shared/probes/snapshot-folder.js';
+import { LIBRARY } from '../../../shared/shell/program.js';
 import { quote } from '../../../shared/shell/quote.js';
 import type { StoredSnapshot } from '../../../shared/snapshots/index.js';
 import { msg } from '../../../shared/text/index.js';
@@ -67,7 +70,7 @@ keep_time
 `;
 
 /** The folder itself stays if it has other files. */
-const REMOVE = `${IN_OWN_FOLDER}rm -f -- .new .*.new ${FOLDER_CONTENT.join(' ')}
+const REMOVE = `${IN_OWN_FOLDER}rm -f -- ${UNFINISHED_FILES} ${FOLDER_CONTENT.join(' ')}
 cd /
 rmdir -- "$1" 2>/dev/null || true
 `;
@@ -82,9 +85,9 @@ ${CHANGEABLE}open=$(changeable "$1")
 [ -z "$open" ] || { echo "other users can change $open" >&2; exit 1; }
 umask 077
 mkdir -p -- "$1"
-${IN_OWN_FOLDER}put() { printf %s "$2" > ".$1.new"; mv -f -- ".$1.new" "$1"; }
+${IN_OWN_FOLDER}${LIBRARY}
 ${Object.entries(files)
-  .map(([name, content]) => `put ${name} ${quote(content)}`)
+  .map(([name, content]) => `write_file ${name} printf %s ${quote(content)}`)
   .join('\n')}
 last=$(tail -n 1 ${VERSIONS} 2>/dev/null || true)
 [ "\${last#* }" = "$3" ] || echo "$(date -u +%Y-%m-%dT%H:%M:%S.000Z) $3" >> ${VERSIONS}

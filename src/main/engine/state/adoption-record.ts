@@ -7,6 +7,7 @@ import { z } from 'zod';
 import { RaftyardError } from '../../../shared/errors.js';
 import { oldFilesShape } from '../../../shared/plan/adopted/old-files.js';
 import type { AdoptedHost, AdoptionStage } from '../../../shared/plan/adopted/types.js';
+import { LIBRARY } from '../../../shared/shell/program.js';
 import { quote } from '../../../shared/shell/quote.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { SECURE_PARTS } from '../../../shared/topology/index.js';
@@ -142,12 +143,7 @@ export async function runOn(
   });
 }
 
-const WRITE = `cd -- "$home"
-printf '%s\\n' "$record" >record.new
-sync record.new 2>/dev/null || sync
-mv record.new record.json
-sync . 2>/dev/null || sync
-`;
+const WRITE = `${LIBRARY}write_file "$home/record.json" printf '%s\\n' "$record"\n`;
 
 /** Records durably which data is current. Without a stage, the old agent runs as before. */
 export async function writeStage(

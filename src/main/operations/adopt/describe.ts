@@ -19,7 +19,7 @@ import type { HostConnection } from '../../host/types.js';
 import type { RunningAgent } from '../../probes/agent/discovery.js';
 import { pathOnHost } from '../../probes/container/mounts.js';
 import { parseSpace, printSpace } from '../../probes/disks.js';
-import { DATA_ENTRIES } from './handover/data.js';
+import { DATA_ENTRIES } from './handover/host/steps.js';
 import { logStoreOf, refuseSplitData } from './handover/log-store.js';
 import { impossible, Refusal } from './handover/refusal.js';
 import { originOf } from './origin.js';

@@ -1,7 +1,17 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { COPY_DATA } from '../../../../src/main/operations/adopt/handover/data.js';
+import { STEP_FUNCTIONS, stepValues } from '../../../../src/main/operations/adopt/handover/host/steps.js';
+import { assignments, LIBRARY } from '../../../../src/shared/shell/program.js';
 import { temporaryFolder } from '../../../temporary.js';
+import { recordsOf } from './fixture.js';
+
+const { docker01: record } = recordsOf(() => ({ nodeId: 'the-id' }));
+const COPY_DATA = [
+  assignments(stepValues({ cluster: 'c', record })),
+  LIBRARY,
+  ...STEP_FUNCTIONS,
+  'copy_data "$@"',
+].join('\n');
 
 describe.runIf(process.platform === 'linux')('copying an agent’s data', () => {
   const cwd = temporaryFolder('raftyard-data-');
@@ -12,7 +22,7 @@ describe.runIf(process.platform === 'linux')('copying an agent’s data', () => 
     sh(`mkdir -p from/serf from/raft to/serf to/services disk; ln -s ../disk to/raft
       echo new >from/raft/raft.db; echo ours >from/acl-tokens.json
       echo old >disk/raft.db; echo theirs >to/acl-tokens.json; touch disk/stale to/services/gone to/consul.hcl`);
-    sh(COPY_DATA, `${cwd}/from`, `${cwd}/to`, '', 'the-id');
+    sh(COPY_DATA, `${cwd}/from`, `${cwd}/to`, '');
     expect(sh('cat disk/raft.db from/raft/raft.db to/acl-tokens.json to/consul.hcl to/node-id')).toBe(
       'new\nnew\ntheirs\nthe-id',
     );
@@ -22,15 +32,13 @@ describe.runIf(process.platform === 'linux')('copying an agent’s data', () => 
 
   it('leaves out the empty metadata of a server that crashed', () => {
     sh('mkdir -p crashed/serf old/serf; : >crashed/server_metadata.json; echo {} >old/server_metadata.json');
-    sh(COPY_DATA, `${cwd}/crashed`, `${cwd}/old`, '', 'the-id');
+    sh(COPY_DATA, `${cwd}/crashed`, `${cwd}/old`, '');
     expect(sh('ls old')).toMatch(/^node-id\nraftyard-replaced-.*\nserf\n$/);
   });
 
   it('changes nothing if the source has no data', () => {
     sh('mkdir -p empty full/serf; echo id >full/node-id');
-    expect(() => sh(COPY_DATA, `${cwd}/empty`, `${cwd}/full`, '', 'other')).toThrow(
-      'empty has no Consul data',
-    );
+    expect(() => sh(COPY_DATA, `${cwd}/empty`, `${cwd}/full`, '')).toThrow('empty has no Consul data');
     expect(sh('cat full/node-id')).toBe('id\n');
   });
 });

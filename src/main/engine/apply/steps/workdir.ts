@@ -2,7 +2,7 @@
 
 import { OWN_LABELS } from '../../../../shared/desired/own-containers.js';
 import { statePath } from '../../../../shared/desired/paths.js';
-import { FOLDER_CONTENT } from '../../../../shared/desired/snapshot-folder.js';
+import { FOLDER_CONTENT, UNFINISHED_FILES } from '../../../../shared/desired/snapshot-folder.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import type { HostState } from '../../../../shared/plan/facts.js';
 import { movedFiles, rulesOfBoth } from '../../../../shared/plan/host/workdir-state.js';
@@ -41,7 +41,7 @@ move_snapshots() {
     sync
     drop "snapshots/$name"
   done
-  rm -f -- .new .*.new
+  rm -f -- ${UNFINISHED_FILES}
   cd /
 }
 `;

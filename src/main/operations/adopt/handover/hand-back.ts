@@ -12,10 +12,10 @@ import { directoryOf, runOn, writeStage } from '../../../engine/state/adoption-r
 import { dockerError, orNull } from '../../../host/docker/errors.js';
 import { copyFromVolume, copyToVolume } from './data.js';
 import { type Handover, isCancelled, ownContainer, passGate, progressOf, removeOwn } from './handover.js';
+import { SAVED_CONTAINER } from './host/watchdog-script.js';
 import { blockBoltDb, logIdentity, unblockBoltDb } from './log-store.js';
 import { activateStandIn, assertOldRuns, releaseOld, retireOld, startOld, stopOld } from './old-agent.js';
 import { armWatchdog } from './watchdog.js';
-import { SAVED_CONTAINER } from './watchdog-script.js';
 
 const savedPath = ({ cluster }: Handover): string => `${directoryOf(cluster)}/${SAVED_CONTAINER}`;
 

@@ -3,10 +3,10 @@ import { posix } from 'node:path';
 import { backendIn, LOG_FILES, readsWal } from '../../../../shared/desired/log-store.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg } from '../../../../shared/text/index.js';
-import { runOn, type Site } from '../../../engine/state/adoption-record.js';
+import type { Site } from '../../../engine/state/adoption-record.js';
 import type { HostConnection } from '../../../host/types.js';
 import type { RunningAgent } from '../../../probes/agent/discovery.js';
-import { DATA_ENTRIES } from './data.js';
+import { DATA_ENTRIES, runStep } from './host/steps.js';
 import { impossible, Refusal } from './refusal.js';
 
 const { boltdb: BOLT, wal: WAL } = LOG_FILES;
@@ -69,33 +69,14 @@ export async function logStoreOf(
   );
 }
 
-/** Argument: the data directory. The creation time tells files apart whose inode was reused. */
-export const IDENTIFY = `cd -- "$1"
-for file in ${BOLT} ${WAL}; do
-  [ ! -e "$file" ] || TZ=UTC LC_ALL=C exec stat -c '%n %i %w' "$file"
-done
-`;
-
 /** Returns a text that changes when Consul begins a new log in a data directory; empty if it has none. */
 export const logIdentity = (site: Site, directory: string): Promise<string> =>
-  runOn(site, IDENTIFY, [directory], msg`cannot find the Raft log of ${site.record.agent.node}`);
+  runStep(site, ['identify_log', directory], msg`cannot find the Raft log of ${site.record.agent.node}`);
 
-const NOWHERE = '/raftyard-nonexistent/the-log-is-in-raft-wal';
-
-export const BLOCK_BOLT = `cd -- "$1"
-[ -e ${BOLT} ] || [ -L ${BOLT} ] || [ ! -e ${WAL} ] || ln -s ${NOWHERE} ${BOLT}
-[ "$(readlink ${BOLT})" != ${NOWHERE} ] || echo blocked
-`;
-
-export const UNBLOCK_BOLT = `cd -- "$1"
-[ "$(readlink ${BOLT})" != ${NOWHERE} ] || rm ${BOLT}
-`;
-
-const inOldData = (site: Site, script: string): Promise<string> =>
-  runOn(
+const inOldData = (site: Site, step: 'block_bolt' | 'unblock_bolt'): Promise<string> =>
+  runStep(
     site,
-    script,
-    [site.record.agent.dataDir],
+    [step, site.record.agent.dataDir],
     msg`cannot find the Raft log of ${site.record.agent.node}`,
   );
 
@@ -105,8 +86,8 @@ const inOldData = (site: Site, script: string): Promise<string> =>
  * @returns whether the log is a WAL
  */
 export const blockBoltDb = async (site: Site): Promise<boolean> =>
-  site.record.agent.server && (await inOldData(site, BLOCK_BOLT)) === 'blocked';
+  site.record.agent.server && (await inOldData(site, 'block_bolt')) === 'blocked';
 
 export async function unblockBoltDb(site: Site): Promise<void> {
-  if (site.record.agent.server) await inOldData(site, UNBLOCK_BOLT);
+  if (site.record.agent.server) await inOldData(site, 'unblock_bolt');
 }

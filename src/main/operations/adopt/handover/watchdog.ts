@@ -2,14 +2,16 @@
  * Has a host watch its own handover. The run renews a lease; if that ends, or the host boots, the watchdog starts an agent, and `runOn`
  * refuses the run's further scripts.
  */
+
 import { randomUUID } from 'node:crypto';
+import { LIBRARY } from '../../../../shared/shell/program.js';
 import { quote } from '../../../../shared/shell/quote.js';
 import { msg } from '../../../../shared/text/index.js';
 import { directoryOf, runOn, type Site, WATCHED } from '../../../engine/state/adoption-record.js';
 import type { HostConnection } from '../../../host/types.js';
 import { pause } from '../../../lib/wait.js';
 import type { Handover } from './handover.js';
-import { watchdogNames, watchdogScript } from './watchdog-script.js';
+import { watchdogNames, watchdogScript } from './host/watchdog-script.js';
 
 /** `invalid`: it must not be started. `damaged`: it has lost its log, so its data must not replace the volume's either. */
 type OldAgentState = 'valid' | 'invalid' | 'damaged';
@@ -37,14 +39,13 @@ export async function watchdogReach({
 }
 
 /** Arguments: the form of the old agent, and the content of {@link WATCHED}. */
-const ARM = `${REACH}put() { cat >"$1.new"; sync "$1.new" 2>/dev/null || sync; mv "$1.new" "$1"; }
-touch "$lease"
-printf %s "$script" | put "$home/watchdog.sh"
-echo "$2" | put "$home/${WATCHED}"
+const ARM = `${LIBRARY}${REACH}touch "$lease"
+write_file "$home/watchdog.sh" printf %s "$script"
+write_file "$home/${WATCHED}" echo "$2"
 case $(reach "$1") in
 always)
   cd /etc/systemd/system
-  put "$service" <<UNIT
+  write_file "$service" cat <<UNIT
 [Unit]
 Description=Keeps a Consul agent running during its adoption
 ConditionPathExists=$home/${WATCHED}
@@ -56,7 +57,8 @@ UNIT
   chmod 644 "$service"
   mkdir -p multi-user.target.wants
   ln -sf "$PWD/$service" multi-user.target.wants/
-  sync "$home" . multi-user.target.wants 2>/dev/null || sync
+  flush .
+  flush multi-user.target.wants
   systemctl --job-mode=ignore-dependencies restart "$service" ||
     { systemctl daemon-reload; systemctl reset-failed "$service" || true; systemctl --job-mode=ignore-dependencies restart "$service"; }
   ;;

@@ -8,7 +8,7 @@ import { firstWith, has } from '../../../versions/index.js';
 import type { OnHost, PlannedHost } from '../../contract/plan.js';
 import { guardLayout, WATCH_SECONDS } from '../desired/guard.js';
 import { CONTAINER_API } from '../document/index.js';
-import { containerApiRules, guardNeed, hasReleasedGuard } from './need.js';
+import { containerApiRules } from './need.js';
 
 type Finding = Omit<PlanIssue, 'host'>;
 
@@ -53,19 +53,13 @@ function unguarded({ node, facts }: OnHost, bridge: Bridge): Finding | undefined
 }
 
 /** Returns a note if a reload of the host's firewall removes the guard's rules until its service sets them again. */
-function lostAtReload(input: PlannedHost): Finding | undefined {
-  const { node, facts } = input;
-  const atReload = facts.containerApi?.atReload;
-  const staysOld = hasReleasedGuard(input) && guardNeed(input, false).kind === 'none';
-  if (!facts.systemd || atReload === undefined || (atReload === 'held' && !staysOld)) return undefined;
+function lostAtReload({ facts }: OnHost): Finding | undefined {
+  if (!facts.systemd || facts.containerApi?.atReload !== 'lost') return undefined;
   return {
     severity: 'note',
     code: 'api-reload-gap',
     message: msg`A reload of the firewall can remove the API’s drop rule for up to ${WATCH_SECONDS} seconds`,
-    hint:
-      atReload === 'held'
-        ? msg`To get a rule that survives, run \`systemctl stop ${guardLayout(node.clusterId, node.workdir).unit}\` on the host, then apply. No agent restarts.`
-        : msg`A rule that survives needs Linux 5.12, nftables 0.9.9, and an nftables.conf that is not a saved ruleset. Until then, keep port ${API_PORT} closed in the firewall.`,
+    hint: msg`A rule that survives needs Linux 5.12, nftables 0.9.9, and an nftables.conf that is not a saved ruleset. Until then, keep port ${API_PORT} closed in the firewall.`,
   };
 }
 

@@ -6,19 +6,12 @@ import { digestAt } from '../../../plan/host/files.js';
 import { isOpenable } from '../../../shell/firewall.js';
 import type { OnHost, PlannedHost } from '../../contract/plan.js';
 import { bridgeRules, firewalldRule } from '../desired/firewall.js';
-import { guardFiles, guardLayout, guardPaths, releasedGuardScript } from '../desired/guard.js';
+import { guardFiles, guardLayout, guardPaths } from '../desired/guard.js';
 
 /** Returns whether a host has any part of the cluster's guard. */
 export const hasGuard = ({ node, facts }: OnHost): boolean =>
   facts.containerApi?.guard === 'set' ||
   guardPaths(node.clusterId, node.workdir).some((path) => digestAt(facts, path) !== undefined);
-
-/** Returns whether a host has the guard's script of a release. */
-export function hasReleasedGuard({ node, facts }: OnHost): boolean {
-  if (node.containerApi === undefined) return false;
-  const places = guardLayout(node.clusterId, node.workdir);
-  return digestAt(facts, places.script) === sha256Hex(releasedGuardScript(places, node.containerApi.bridge));
-}
 
 /**
  * Returns the changes that a host's guard needs. An adopted container gets no guard, because Raftyard does not control its listen
@@ -38,8 +31,9 @@ export function guardNeed(input: PlannedHost, flushed: boolean): GuardNeed {
   );
   const disabled =
     facts.systemd && (digestAt(facts, places.link) === undefined || facts.containerApi?.watched !== true);
-  const outdated = files.some((file) => file !== script || !hasReleasedGuard(input));
-  return outdated || disabled || flushed || guard !== 'set' ? { kind: 'on', files } : { kind: 'none' };
+  return files.length > 0 || disabled || flushed || guard !== 'set'
+    ? { kind: 'on', files }
+    : { kind: 'none' };
 }
 
 /** Returns the rules that let containers through the host's firewall to the API. */

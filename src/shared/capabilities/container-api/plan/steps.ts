@@ -6,11 +6,18 @@ import type { GuardNeed } from '../../../plan/capability-data/container-api.js';
 import { addFileStep } from '../../../plan/host/file-step.js';
 import { digestAt } from '../../../plan/host/files.js';
 import { commandLine } from '../../../shell/quote.js';
-import { msg } from '../../../text/index.js';
+import { type Message, msg } from '../../../text/index.js';
 import { endpoint } from '../../../values/index.js';
 import type { OnHost } from '../../contract/plan.js';
 import { guardLayout } from '../desired/guard.js';
 import { hasGuard } from './need.js';
+
+function stateOfGuard({ containerApi }: OnHost['facts'], isOutdated: boolean): Message {
+  if (containerApi?.guard !== 'set') return msg`the drop rule for port ${API_PORT} is missing or incomplete`;
+  return isOutdated && containerApi.watched === true
+    ? msg`another version of the script keeps the drop rule for port ${API_PORT}`
+    : msg`the drop rule for port ${API_PORT} may not persist`;
+}
 
 /** Adds the steps that write the guard's files and set its rules, if the host needs them. */
 export function addGuard(lane: Lane, facts: OnHost['facts'], need: GuardNeed): void {
@@ -21,10 +28,7 @@ export function addGuard(lane: Lane, facts: OnHost['facts'], need: GuardNeed): v
     { kind: 'api-guard', on: true, guard: name, script, ...(facts.systemd ? { unit } : {}) },
     {
       title: msg`Block API access from other machines on ${lane.node.host}`,
-      before:
-        facts.containerApi?.guard === 'set'
-          ? msg`the drop rule for port ${API_PORT} may not persist`
-          : msg`the drop rule for port ${API_PORT} is missing or incomplete`,
+      before: stateOfGuard(facts, need.files.length > 0),
       after: msg`port ${API_PORT} accepts connections from this host and its containers only`,
       needsRoot: true,
       commands: [

@@ -21,9 +21,10 @@ export const HOST_ENDPOINT = { address: INNER_ADDRESS, port: 8653 } as const;
 /** Ends a forwarding loop that a later change of the host's own DNS service creates. */
 const LOOP_LIMIT = 'max_concurrent 1000';
 
+export const DNSMASQ_FILES = '/etc/dnsmasq.conf /etc/dnsmasq.d /etc/NetworkManager/dnsmasq.d';
+
 /** Prints the servers to which dnsmasq forwards every name, as `server=ADDRESS`. */
-export const DNSMASQ_SERVERS =
-  "grep -rhs '^server=[0-9]' /etc/dnsmasq.conf /etc/dnsmasq.d /etc/NetworkManager/dnsmasq.d";
+export const DNSMASQ_SERVERS = `grep -rhs '^server=[0-9]' ${DNSMASQ_FILES}`;
 
 /** A name that the resolver answers by itself, which shows that it can be reached whatever the state of Consul. */
 export const RESOLVER_OWN_NAME = 'resolver.raftyard.internal';

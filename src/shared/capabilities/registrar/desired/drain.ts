@@ -1,31 +1,12 @@
 /** The systemd unit that lets the registrar take its instances out of DNS before the host or Docker stops them. */
 
 import type { DesiredFile, DesiredNode } from '../../../desired/types.js';
-import { quote, SEARCH_PATH } from '../../../shell/quote.js';
+import { programText } from '../../../shell/program.js';
 import { unitQuote } from '../../../shell/systemd.js';
+import DRAIN from './drain.sh?raw';
 import { drainUnit, registrarName, registrarPaths, UNIT_FOLDER } from './paths.js';
 
 type Commands = readonly (readonly [string, ...string[]])[];
-
-const script = (container: string, statusFile: string): string => `#!/bin/sh
-# Takes this host's containers out of DNS before they stop. Created by Raftyard; run by systemd.
-${SEARCH_PATH}
-status=${quote(statusFile)}
-if [ "$(systemctl is-system-running)" != stopping ]; then
-  # The containers keep running if only this unit stops, or if Docker has live-restore.
-  systemctl -q is-active docker.service || exit 0
-  systemctl list-jobs --no-legend docker.service | grep -Eq 'stop|restart' || exit 0
-  [ "$(docker info -f '{{.LiveRestoreEnabled}}')" = false ] || exit 0
-fi
-pid=$(docker container inspect -f '{{.State.Pid}}' ${quote(container)}) || exit 0
-[ "$pid" -gt 0 ] || exit 0
-# After "docker kill", with any signal, Docker might not restart the registrar.
-kill -USR2 "$pid" || exit 0
-timeout 10 sh -c 'until grep -qs "$@"; do sleep 0.1; done' sh '"drained":' "$status" ||
-  echo 'The registrar did not confirm that its instances have left DNS.' >&2
-# Clients that have just looked up an instance can finish their requests.
-grep -qs '"drained":0' "$status" || sleep 2
-`;
 
 /** Units stop in the reverse order of their start, so this one stops before Docker, and before units that stop containers themselves. */
 const unit = (scriptPath: string): string => `# Created by Raftyard.
@@ -52,7 +33,11 @@ export function drainFiles({
 }: Pick<DesiredNode, 'clusterId' | 'workdir'>): readonly DesiredFile[] {
   const { drain, status } = registrarPaths(workdir);
   return [
-    { path: drain, mode: 0o644, content: script(registrarName(clusterId), status) },
+    {
+      path: drain,
+      mode: 0o644,
+      content: programText(DRAIN, { container: registrarName(clusterId), status_file: status }),
+    },
     { path: drainUnit(clusterId).path, mode: 0o644, content: unit(drain) },
   ];
 }
