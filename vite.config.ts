@@ -27,6 +27,8 @@ export default defineConfig({
     chunkSizeWarningLimit: 3000,
     // Few files, because each request passes through the main process: the first screen, what pages share, and one for each page.
     rolldownOptions: {
+      // An import from an index.ts then loads only the file that defines the name, as in vite.main.config.ts.
+      treeshake: { moduleSideEffects: [{ test: /[\\/]src[\\/]shared[\\/]/, sideEffects: false }] },
       output: {
         codeSplitting: {
           groups: [
