@@ -1,7 +1,9 @@
 /** The default cluster loses the data of all its servers. Its operator, who logs in with sudo, follows only what Raftyard advises. */
 
+import { readFileSync } from 'node:fs';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
+import { sha256 } from '../../../src/main/lib/sha256.js';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { Computer } from '../computer.js';
@@ -105,9 +107,10 @@ function clusterOf(shape: (all: Topology) => Topology) {
     return hint.match(/(?<=\(raftyard )[^)]+/g) ?? [];
   }
 
-  async function expectRecoveryByAdvice(): Promise<void> {
+  /** @param whileEmpty runs between the two advised commands, and gets the host that has the snapshot */
+  async function expectRecoveryByAdvice(whileEmpty?: (host: string) => Promise<void>): Promise<string> {
     const advised = await advice();
-    const [newest] = (await onServers(`echo $(hostname):$(cd ${FOLDER}; ls *.snap | tail -n 1)`)).sort(
+    const [newest = ''] = (await onServers(`echo $(hostname):$(cd ${FOLDER}; ls *.snap | tail -n 1)`)).sort(
       (a, b) => b.slice(-25).localeCompare(a.slice(-25)),
     );
     expect(advised).toEqual(['apply --start-empty dc1', `snapshot restore FILE ${newest}`]);
@@ -116,47 +119,63 @@ function clusterOf(shape: (all: Topology) => Topology) {
     expect(refused.text).toContain('blocker data-lost');
     const { findings } = JSON.parse((await computer.unlocked('doctor', computer.file, '--json')).stdout);
     expect(findings[0]).toMatchObject({ code: 'data-lost', next: expect.stringContaining(advised[1] ?? '') });
-    for (const command of advised) await follow(command);
+    const [start = '', restore = ''] = advised;
+    expect(await follow(start)).toContain(restore);
+    await whileEmpty?.(newest.split(':')[0] ?? '');
+    await follow(restore);
     await expectData();
     await until('a healthy cluster', 60_000, async () => {
       const { problems, warnings } = await status();
       expect(problems).toEqual([]);
       return warnings.every(({ code }) => code !== 'not-restored');
     });
+    return newest;
   }
 
-  return { computer, on, onServers, status, follow, advice, expectData, expectRecoveryByAdvice };
+  return { computer, on, onServers, status, follow, expectData, expectRecoveryByAdvice };
 }
 
 describe('three servers whose data is deleted', () => {
-  const { computer, on, onServers, status, follow, advice, expectData, expectRecoveryByAdvice } = clusterOf(
+  const { computer, on, onServers, status, follow, expectData, expectRecoveryByAdvice } = clusterOf(
     (all) => all,
   );
+  /** The host and the file of the last snapshot from before the loss. */
+  let spared: string[] = [];
+  let restoreCopy = '';
 
-  it('get back the keys, tokens and names of the last daily snapshot', async () => {
+  it('get back their keys, tokens and names, also after ten runs of the timer', async () => {
     await onServers(DELETE_DATA);
-    await expectRecoveryByAdvice();
-  }, 600_000);
+    const newest = await expectRecoveryByAdvice(async (host) => {
+      expect((await status()).warnings.map(({ code }) => code)).toContain('not-restored');
+      for (let run = 0; run < 10; run += 1) await on(host, RUN_TIMER);
+      // Seven are of the empty cluster.
+      expect(await on(host, `ls ${FOLDER}/*.snap | wc -l`)).toBe('8');
+    });
+    spared = newest.split(':');
+  }, 900_000);
 
-  it('keep that snapshot through an empty start, ten runs of the timer and a destroy', async () => {
-    await onServers(RUN_TIMER);
-    await onServers(DELETE_DATA);
-    const [start = '', restore = ''] = await advice();
-    const [host = '', file] = restore.split(' ').at(-1)?.split(':') ?? [];
-    expect(await follow(start)).toContain(restore);
-    expect((await status()).warnings.map(({ code }) => code)).toContain('not-restored');
-    for (let run = 0; run < 10; run += 1) await on(host, RUN_TIMER);
-    // Seven are of the empty cluster, and one is from before each loss.
-    expect(await on(host, `ls ${FOLDER}/*.snap | wc -l`)).toBe('9');
-
+  it('leave a copy of that snapshot on this computer when they are destroyed', async () => {
+    const [host = '', file] = spared;
+    const digest = await on(host, `sha256sum <${FOLDER}/${file} | cut -c -64`);
     const { text } = await computer.must('destroy', computer.file, '--yes');
     expect(await onServers(`ls -d ${FOLDER} || true`)).toEqual(['', '', '']);
-    const [, copy = ''] =
-      new RegExp(`${file} from ${host} is saved in \\S+ [^(]+\\(raftyard ([^)]+)`).exec(text) ?? [];
-    await computer.must('apply', computer.file, '--yes');
-    await follow(copy);
-    await expectData();
-  }, 900_000);
+    const saved = new RegExp(`${file} from ${host} is saved in (\\S+\\.snap)[^(]+\\(raftyard ([^)]+)`).exec(
+      text,
+    );
+    restoreCopy = saved?.[2] ?? '';
+    expect(sha256(readFileSync(saved?.[1] ?? ''))).toBe(digest);
+  }, 600_000);
+
+  // In CI, acl-reset/tokens.test.ts restores a snapshot from this computer onto wiped hosts.
+  more.it(
+    'get their data from that copy after a new deployment',
+    async () => {
+      await computer.must('apply', computer.file, '--yes');
+      await follow(restoreCopy);
+      await expectData();
+    },
+    600_000,
+  );
 });
 
 more.describe('a server and a client', () => {

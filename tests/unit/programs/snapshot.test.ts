@@ -55,7 +55,10 @@ function hostWith(shell: Shell, change: Partial<Topology> = {}) {
     expect(await run(day, 'cat /srv/next')).toMatchObject({ code: 0, stderr: '' });
     return days();
   };
-  return { host, paths, folder, unit: unit?.content ?? '', run, files, days, save };
+  /** Adds the archive of an earlier run. */
+  const has = async (day: number, index: number, servers = ['a']): Promise<void> =>
+    writeFileSync(join(folder, nameOf(day)), await archiveOf(index, servers));
+  return { has, host, paths, folder, unit: unit?.content ?? '', run, files, days, save };
 }
 
 describe.each(POSIX_SHELLS)('saving under %s', (shell) => {
@@ -74,28 +77,28 @@ describe.each(POSIX_SHELLS)('saving under %s', (shell) => {
     ['is empty', 'true'],
     ['is no snapshot', 'echo text | gzip'],
   ])('fails, and changes neither the folder nor its time, if the snapshot %s', async (_how, docker) => {
-    const { folder, run, files, save } = hostWith(shell, { dailySnapshots: 1 });
-    await save(10, 50);
+    const { folder, run, files, has } = hostWith(shell, { dailySnapshots: 1 });
+    await has(10, 50);
     utimesSync(join(folder, nameOf(10)), 1_700_000_000, 1_700_000_000);
     expect(await run(11, docker)).toMatchObject({
       code: 1,
       stderr: expect.stringContaining('No snapshot was saved.'),
     });
-    expect(files()).toEqual(['.owner', nameOf(10)]);
+    expect(files()).toEqual([nameOf(10)]);
     expect(statSync(folder).mtimeMs).toBe(1_700_000_000_000);
   });
 
   it.each(['gzip', 'awk', 'mv', 'sync'])('fails, and deletes nothing, if %s fails', async (command) => {
-    const { host, run, days, save } = hostWith(shell, { dailySnapshots: 1 });
-    await save(10, 5);
+    const { host, run, days, has } = hostWith(shell, { dailySnapshots: 1 });
+    await has(10, 5);
     host.stub({ [command]: 'exit 1' });
     expect((await run(11, 'cat /srv/real')).code).toBe(1);
     expect(days()[0]).toMatch(/^10/);
   });
 
   it.each(['df', 'du', 'find'])('keeps its number of snapshots if %s fails', async (command) => {
-    const { host, run, days, save } = hostWith(shell, { snapshotDays: 10 });
-    await save(10, 5);
+    const { host, run, days, has } = hostWith(shell, { snapshotDays: 10 });
+    await has(10, 5);
     host.stub({ [command]: 'exit 1' });
     host.write('/srv/next', await archiveOf(6, ['a']));
     await run(11, 'cat /srv/next');
@@ -168,25 +171,25 @@ describe.each(POSIX_SHELLS)('pruning under %s', (shell) => {
     ['the index went back', ['a', 'b'], 400, ['11*']],
     ['one server was replaced', ['b', 'c'], 600, []],
   ])('decides what to spare if %s', async (_sign, servers, index, spared) => {
-    const { save } = hostWith(shell);
-    await save(10, 490, ['a', 'b']);
-    await save(11, 500, ['a', 'b']);
-    for (const day of [12, 13, 14]) await save(day, index + (day - 12) * 100, servers);
-    expect(await save(15, 2000, servers)).toEqual([...spared, '13', '14', '15']);
+    const { has, save } = hostWith(shell, { dailySnapshots: 1 });
+    await has(10, 490, ['a', 'b']);
+    await has(11, 500, ['a', 'b']);
+    await save(12, index, servers);
+    expect(await save(13, 2000, servers)).toEqual([...spared, '13']);
   });
 
   it('finds a loss from before it was installed, behind a damaged archive', async () => {
-    const { folder, save } = hostWith(shell);
-    writeFileSync(join(folder, nameOf(10)), await archiveOf(500, ['a']));
+    const { folder, has, save } = hostWith(shell);
+    await has(10, 500);
     writeFileSync(join(folder, nameOf(11)), 'damaged');
-    writeFileSync(join(folder, nameOf(12)), await archiveOf(600, ['b']));
-    writeFileSync(join(folder, nameOf(13)), await archiveOf(700, ['b']));
+    await has(12, 600, ['b']);
+    await has(13, 700, ['b']);
     expect(await save(14, 800, ['b'])).toEqual(['10*', '12', '13', '14']);
   });
 
   it('keeps the oldest and the two newest archives from before losses, until the user removes one', async () => {
-    const { folder, files, save } = hostWith(shell, { dailySnapshots: 1 });
-    for (const day of [10, 11, 12, 13, 14]) await save(day, 50, [`server-${day}`]);
+    const { folder, files, has, save } = hostWith(shell, { dailySnapshots: 1 });
+    for (const day of [10, 11, 12, 13, 14]) await has(day, 50, [`server-${day}`]);
     expect(await save(15, 50, ['last'])).toEqual(['10*', '13*', '14*', '15']);
     rmSync(join(folder, nameOf(13)));
     expect(await save(16, 60, ['last'])).toEqual(['10*', '14*', '16']);
@@ -194,8 +197,8 @@ describe.each(POSIX_SHELLS)('pruning under %s', (shell) => {
   });
 
   it('spares that archive, and the new one, from the limits of age and space', async () => {
-    const { host, folder, files, save } = hostWith(shell, { snapshotDays: 10 });
-    await save(10, 500);
+    const { host, folder, files, has, save } = hostWith(shell, { snapshotDays: 10 });
+    await has(10, 500);
     await save(11, 10);
     const then = Date.now() / 1000 - 11 * 86_400;
     for (const name of files()) utimesSync(join(folder, name), then, then);
@@ -205,17 +208,17 @@ describe.each(POSIX_SHELLS)('pruning under %s', (shell) => {
   });
 
   it('neither counts nor deletes archives that are dated in the future, and sees no loss when their day comes', async () => {
-    const { folder, save } = hostWith(shell, { dailySnapshots: 2 });
-    for (const day of [20, 21]) await save(day, day);
-    for (const day of [10, 11]) await save(day, 100 + day);
+    const { folder, has, save } = hostWith(shell, { dailySnapshots: 2 });
+    for (const day of [20, 21]) await has(day, day);
+    for (const day of [10, 11]) await has(day, 100 + day);
     expect(await save(12, 112)).toEqual(['11', '12', '20', '21']);
     expect(statSync(folder).mtimeMs).toBe(statSync(join(folder, nameOf(12))).mtimeMs);
     expect(await save(22, 122)).toEqual(['21', '22']);
   });
 
   it('is not misled by the data in a snapshot', async () => {
-    const { save } = hostWith(shell, { dailySnapshots: 1 });
-    await save(10, 500);
+    const { has, save } = hostWith(shell, { dailySnapshots: 1 });
+    await has(10, 500);
     expect(await save(11, 10, ['b'], '{"Index":9000,"Suffrage":0,"ID":"a"}')).toEqual(['10*', '11']);
   });
 });
