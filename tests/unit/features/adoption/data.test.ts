@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
+import type { Site } from '../../../../src/main/engine/state/adoption-record.js';
 import { STEP_FUNCTIONS, stepValues } from '../../../../src/main/operations/adopt/handover/host/steps.js';
 import { assignments, LIBRARY } from '../../../../src/shared/shell/program.js';
 import { temporaryFolder } from '../../../temporary.js';
@@ -7,7 +8,7 @@ import { recordsOf } from './fixture.js';
 
 const { docker01: record } = recordsOf(() => ({ nodeId: 'the-id' }));
 const COPY_DATA = [
-  assignments(stepValues({ cluster: 'c', record })),
+  assignments(stepValues({ cluster: 'c', record } as Site)),
   LIBRARY,
   ...STEP_FUNCTIONS,
   'copy_data "$@"',
