@@ -37,15 +37,12 @@ interface Started {
   readonly child: ChildProcess;
 }
 
-/** A virtual display has no GPU, and emulating one costs processor time at each start. */
-const WITHOUT_GPU = ['--disable-gpu', '--disable-software-rasterizer'];
-
 async function start(home: string, { args = [], env: more }: LaunchOptions): Promise<Started> {
   const { executable, env } = ownWindow();
   const flags = process.platform === 'linux' && process.getuid?.() === 0 ? ['--no-sandbox'] : [];
   const electron = await _electron.launch({
     executablePath: executable,
-    args: [...flags, ...WITHOUT_GPU, root, ...args],
+    args: [...flags, root, ...args],
     env: { ...clean(process.env), ...env, RAFTYARD_HOME: home, LANG: 'en_US.UTF-8', ...more },
   });
   const child = electron.process();
