@@ -99,7 +99,7 @@ export async function inTime<T>(ms: number, work: Promise<T>): Promise<T | undef
 }
 
 /** A pause may be this share of the time waited so far, up to a limit: frequent polls slow down a host that is already slow. */
-const BACKOFF = { share: 0.05, maxMs: 250 };
+const BACKOFF = { share: 0.05, maxMs: 2000 };
 
 /**
  * Polls until the answer is good or time runs out. Polls at least once, so a condition that is already met never times out or is cancelled.

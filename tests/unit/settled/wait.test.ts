@@ -42,6 +42,13 @@ it('reads again until the cluster has settled', async () => {
   expect(await waitOn([leaderless, healthy()], 60_000)).toEqual([]);
 });
 
+it('visits the hosts during a long wait only when Consul shows a change', async () => {
+  const readings = [...Array<Evidence>(5).fill(leaderless), healthy(), healthy()];
+  expect(await waitOn(readings, 60_000)).toEqual([]);
+  const skipped = vi.mocked(observing.observe).mock.calls.map(([, options]) => options?.skipsHosts);
+  expect(skipped.slice(-3)).toEqual([true, true, false]);
+});
+
 it('returns what is pending when the time runs out, or the user cancels', async () => {
   expect(await waitOn([leaderless], 0)).toEqual([NO_LEADER]);
   vi.restoreAllMocks();

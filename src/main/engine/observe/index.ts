@@ -37,9 +37,9 @@ async function readNodeIds(
 
 /** @throws RaftyardError cancelled */
 export async function readSurvey(round: Round): Promise<Survey> {
-  const { access, evidence } = round.observer;
+  const { access, evidence, options } = round.observer;
   const [onHosts, agents, snapshots, ...nodeIds] = await Promise.all([
-    access.hosts === null
+    access.hosts === null || options.skipsHosts
       ? { hosts: [], rejectedTokens: complete([]), serverSets: complete([]) }
       : import('./hosts.js').then(({ surveyHosts }) => surveyHosts(round)),
     surveyAgents(round),
@@ -88,7 +88,7 @@ async function renewAfterLostHosts({ observer, selfOf, signal }: Round): Promise
  */
 export async function observe(
   access: ClusterAccess,
-  options: Pick<ObserverOptions, 'timeoutMs' | 'skipsLabeled'> = {},
+  options: Pick<ObserverOptions, 'timeoutMs' | 'skipsLabeled' | 'skipsHosts'> = {},
 ): Promise<Evidence> {
   const signal = AbortSignal.any(access.context.signal === undefined ? [] : [access.context.signal]);
   const observer = new Observer(access, options);

@@ -49,6 +49,8 @@ export interface ObserverOptions {
   readonly timeoutMs?: number;
   /** Leaves out the applications' labeled containers, for which no change waits. */
   readonly skipsLabeled?: true;
+  /** Leaves out what only a visit to each host shows, which is most of a reading's cost. */
+  readonly skipsHosts?: boolean;
 }
 
 type Readings<T> = { readonly [K in keyof T as T[K] extends Reading<unknown> ? K : never]?: T[K] };

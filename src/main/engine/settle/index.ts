@@ -1,5 +1,6 @@
 /** Waits until a cluster has settled after a change. It reads the cluster as `status` does. */
 
+import { isDeepStrictEqual } from 'node:util';
 import { errorText, RaftyardError } from '../../../shared/errors.js';
 import { type Evidence, failureOf } from '../../../shared/live/evidence.js';
 import type { Expectation, Pending } from '../../../shared/settled/pending.js';
@@ -32,11 +33,12 @@ async function read(
   { topology, context, secrets }: Site,
   expectation: Expectation,
   signal: AbortSignal,
+  skipsHosts = false,
 ): Promise<{ readonly evidence: Evidence; readonly unmet: readonly Unmet[] }> {
   const { away = [] } = expectation;
   const connector = away.length === 0 ? context.connector : without(context.connector, away);
   const access = openCluster(topology, withReadToken({ connector, signal }, secrets));
-  const evidence = await observe(access, { skipsLabeled: true });
+  const evidence = await observe(access, { skipsLabeled: true, skipsHosts });
   const services = await compareServices(access, evidence, expectation, signal);
   return { evidence, unmet: unmetIn(evidence, services) };
 }
@@ -57,12 +59,17 @@ async function wait(
 ): Promise<readonly Pending[]> {
   const { withinMs, onWait } = expectation;
   const signal = AbortSignal.any([site.context.signal, AbortSignal.timeout(withinMs + LAST_READING_MS)]);
-  let noticeAt = performance.now() + NOTICE_MS;
+  const noticeAt = performance.now() + NOTICE_MS;
+  let isLong = false;
   let last: readonly Pending[] | undefined;
+  const judge = async (skipsHosts: boolean) =>
+    stillPending((await read(site, expectation, signal, skipsHosts)).unmet, expectation, before);
   const isOver = async (): Promise<boolean> => {
-    const now = stillPending((await read(site, expectation, signal)).unmet, expectation, before);
-    if (!now.isOver && performance.now() > noticeAt) {
-      noticeAt = Number.POSITIVE_INFINITY;
+    // A long wait leaves the hosts alone while Consul shows no change. Only a whole reading can end it.
+    if (isLong && isDeepStrictEqual(await judge(true), { pending: last, isOver: false })) return false;
+    const now = await judge(false);
+    if (!now.isOver && !isLong && performance.now() > noticeAt) {
+      isLong = true;
       onWait?.();
     }
     last = now.pending;
