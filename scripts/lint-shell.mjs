@@ -17,7 +17,7 @@ await main(async () => {
   const programs = files.filter((file) => readFileSync(file, 'utf8').startsWith('#!'));
   const functions = files.filter((file) => !programs.includes(file));
   await must('ShellCheck', 'shellcheck', ['--shell=sh', ...functions]);
-  if (programs.length > 0) await must('ShellCheck', 'shellcheck', programs);
+  await must('ShellCheck', 'shellcheck', programs);
   console.log(`${files.length} shell files`);
   return 0;
 });

@@ -8,12 +8,14 @@ import { Agent } from '../lifecycle/agent.js';
 import { SERVICE } from '../lifecycle/application.js';
 import { Computer } from '../lifecycle/computer.js';
 import type { Machine } from '../lifecycle/machine.js';
+import { createQuickVault } from '../quick-vault.js';
 import { temporaryFolder } from '../temporary.js';
 import { until } from '../until.js';
 import { formed, importArguments, nodeName, OPEN_PORTS, START_MS } from './hosts.js';
 import { httpsAnswers, type SystemdCluster } from './systemd.js';
 import { Writer } from './writer.js';
 
+const PASSPHRASE = 'a passphrase for the story';
 const CONSENT = ['--accept-new-host-keys', '--allow-secret-references'];
 
 interface Listed {
@@ -24,7 +26,7 @@ interface Listed {
 export class AdoptionStory {
   readonly folder = temporaryFolder('raftyard-adoption-');
   readonly file = join(this.folder, 'shop.raftyard');
-  readonly passphraseFile = this.save('passphrase', 'a passphrase for the story');
+  readonly passphraseFile = this.save('passphrase', PASSPHRASE);
   readonly application: Writer;
   #computer: Computer;
   readonly #management: string;
@@ -40,6 +42,7 @@ export class AdoptionStory {
     this.application = new Writer(tokens.applicationToken ?? '');
     this.#management = tokens.managementToken ?? '';
     this.#computer = new Computer('operator', this.file, this);
+    createQuickVault(join(this.#computer.home, 'vault.json'), PASSPHRASE);
     this.#original = this.machines;
   }
 

@@ -27,6 +27,7 @@ const DEFAULTS = {
   registerContainers: true,
 };
 
+const KEPT = 2;
 const FOLDER = '/opt/consul/snapshots';
 const RUN_TIMER = "systemctl reset-failed; systemctl start --all 'raftyard-snapshot-*.service'";
 const AGENT = '$(docker ps -aq -f label=raftyard.cluster)';
@@ -78,7 +79,7 @@ function clusterOf(shape: (all: Topology) => Topology) {
     const all = await rangeDocument(STEADY_LEADER, 'op');
     await bareHosts(all);
     topology = shape(all);
-    computer.write(stringify({ ...parse(serialiseTopology(topology)), ...DEFAULTS }));
+    computer.write(stringify({ ...parse(serialiseTopology(topology)), ...DEFAULTS, dailySnapshots: KEPT }));
     await computer.must('apply', computer.file, '--yes');
     await on(
       'docker01',
@@ -143,13 +144,13 @@ describe('three servers whose data is deleted', () => {
   let spared: string[] = [];
   let restoreCopy = '';
 
-  it('get back their keys, tokens and names, also after ten runs of the timer', async () => {
+  it('get back their keys, tokens and names, also after the timer has pruned its folder', async () => {
     await onServers(DELETE_DATA);
     const newest = await expectRecoveryByAdvice(async (host) => {
       expect((await status()).warnings.map(({ code }) => code)).toContain('not-restored');
-      for (let run = 0; run < 10; run += 1) await on(host, RUN_TIMER);
-      // Seven are of the empty cluster.
-      expect(await on(host, `ls ${FOLDER}/*.snap | wc -l`)).toBe('8');
+      for (let run = 0; run <= KEPT; run += 1) await on(host, RUN_TIMER);
+      // All but one are of the empty cluster.
+      expect(await on(host, `ls ${FOLDER}/*.snap | wc -l`)).toBe(String(KEPT + 1));
     });
     spared = newest.split(':');
   }, 900_000);
