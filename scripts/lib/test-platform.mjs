@@ -1,17 +1,12 @@
 /** Adapts the unit tests to a computer that is not Linux, or that lacks some of their programs. */
-import { realpathSync } from 'node:fs';
+import { readdirSync, realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import { basename } from 'node:path';
 
 /** The tables of the programs that run on hosts. */
-const PROGRAMS = [
-  'programs/api-guard',
-  'programs/docker-restart',
-  'programs/drain',
-  'programs/handover-watchdog',
-  'programs/library',
-  'programs/resolver-watchdog',
-  'programs/snapshot',
-];
+const PROGRAMS = readdirSync(new URL('../../tests/unit/programs', import.meta.url))
+  .filter((file) => file.endsWith('.test.ts'))
+  .map((file) => `programs/${basename(file, '.test.ts')}`);
 
 /** These use GNU tools, /proc or /dev/full, mostly to run the scripts that are meant for hosts. */
 const LINUX = [
