@@ -188,6 +188,8 @@ const failedContainer = z.object({
   name,
   /** `exit`: it ended with an error, but nothing proves that it crashed. */
   kind: z.enum(['crash', 'exit', 'unregistered']),
+  /** Its crash is that Docker could not start it. */
+  notStarted: z.literal(true).exactOptional(),
   message: sentence,
   services: names,
   /** The IDs of its own instances, which the catalog may have between two crashes. */

@@ -223,6 +223,18 @@ describe('containers that Compose scales on two hosts', () => {
   }, 120_000);
 });
 
+it('lists a container that Docker could not start as failed, with Docker’s error', async ({
+  onTestFinished,
+}) => {
+  onTestFinished(async () => void (await on('docker02', 'docker rm -f absent')));
+  await on('docker02', `! docker run -d --name absent -p 192.0.2.9:8084:80 -l SERVICE_NAME=absent ${CONSUL}`);
+  const { hosts } = renderMessages(await listContainers(cluster, topology, { signal, node: 'node2' }));
+  expect(hosts[0]?.containers.find(({ name }) => name === 'absent')).toMatchObject({
+    crash: { cause: 'start-failed' },
+    reason: expect.stringMatching(/cannot assign requested address.*docker start absent/),
+  });
+});
+
 describe('a container with an hourly check', () => {
   it('enters DNS as soon as it is ready, and stays there when the check gets its own interval', async () => {
     const labels = '-l SERVICE_NAME=slow -l SERVICE_CHECK_HTTP=/tmp/ready -l SERVICE_CHECK_INTERVAL=1h';

@@ -7,7 +7,7 @@ import type { Evidence } from '../../../src/shared/live/evidence.js';
 import { HostEvents } from '../../../src/shared/live/host-events.js';
 import { Alerts, problem, statusOf } from '../../../src/shared/live/index.js';
 import type { FailedContainer, HostSurvey } from '../../../src/shared/live/survey.js';
-import { complete } from '../../../src/shared/reading.js';
+import { complete, mapReading } from '../../../src/shared/reading.js';
 import { unmetIn } from '../../../src/shared/settled/unmet.js';
 import { english, msg } from '../../../src/shared/text/index.js';
 import { storedBy } from '../cluster/stored-by.js';
@@ -51,6 +51,16 @@ it('names the log of a crashed container, and lets no change wait for it', () =>
   const { problems } = statusOf(liveStateOf(onHost(CRASH)));
   expect(english(problems[0]?.hint ?? '')).toContain('docker logs api0');
   expect(unmetIn(onHost(CRASH))).toEqual(unmetIn(healthy()));
+});
+
+it('advises a start instead of the log if Docker could not start a container', () => {
+  const failedContainers = mapReading(CRASH.failedContainers, (all) =>
+    all.map((one) => ({ ...one, notStarted: true as const })),
+  );
+  const { problems } = statusOf(liveStateOf(onHost({ ...LOST, failedContainers })));
+  expect(problems.map(({ hint = '' }) => english(hint))).toEqual([
+    expect.stringContaining('docker start api0'),
+  ]);
 });
 
 it('counts a service with two crashed containers once on the Overview', () => {

@@ -3,6 +3,7 @@ import type Docker from 'dockerode';
 import type { RegistrarStatus } from '../../../shared/capabilities/registrar/labels/status.js';
 import type { ContainerMapping, Reason } from '../../../shared/capabilities/registrar/labels/types.js';
 import type { ContainerCrash } from '../../../shared/capabilities/registrar/live/containers.js';
+import { oneLine } from '../../../shared/clean.js';
 import { type Message, msg, type Text } from '../../../shared/text/index.js';
 
 const LOOP_EXITS = 3;
@@ -25,6 +26,12 @@ export type Run = Pick<Docker.ContainerInspectInfo, 'RestartCount' | 'State'>;
 export const uptimeMs = ({ State }: Run, status: RegistrarStatus | undefined): number =>
   (status?.writtenAt ?? 0) - Date.parse(State.StartedAt);
 
+/** Docker keeps the error of a failed start until a start succeeds. The IDs in it tell a reader nothing. */
+function startError({ Status, Error: error = '' }: Run['State']): string {
+  const isStopped = Status === 'created' || Status === 'exited';
+  return isStopped ? oneLine(error.replace(/ \([\da-f]{64}\)/g, ''), 400) : '';
+}
+
 /** Returns undefined if a container runs, was stopped on purpose, has finished, or is not meant to be a service. */
 export function crashOf(
   { id, services, reasons }: ContainerMapping,
@@ -33,6 +40,9 @@ export function crashOf(
 ): ContainerCrash | undefined {
   if (services.length === 0 && reasons.every(({ code }) => NO_SERVICE.has(code))) return undefined;
   const { Status, OOMKilled, StartedAt, ExitCode: exitCode } = run.State;
+  const error = startError(run.State);
+  // This comes first, because the last exit may have been a requested one, as before a reboot.
+  if (error !== '') return { cause: 'start-failed', exitCode, error };
   const last = status?.exits?.[id];
   const loops = Math.min(run.RestartCount, last?.streak ?? run.RestartCount) >= LOOP_EXITS;
   // Docker forgets the exit code at each start.
@@ -49,8 +59,10 @@ export function crashOf(
   return STOP_CODES.includes(exitCode) ? undefined : { cause: 'unknown', exitCode };
 }
 
-export function crashText(container: Text, { cause, exitCode }: ContainerCrash): Message {
+export function crashText(container: Text, { cause, exitCode, error = '' }: ContainerCrash): Message {
   switch (cause) {
+    case 'start-failed':
+      return msg`Docker could not start ${container}: ${error}`;
     case 'out-of-memory':
       return msg`${container} ran out of memory (exit code ${exitCode})`;
     case 'restart-loop':

@@ -97,6 +97,7 @@ export async function failedContainers(
       {
         name,
         kind: crash.cause === 'unknown' ? 'exit' : 'crash',
+        ...(crash.cause === 'start-failed' && { notStarted: true }),
         message: crashText(subject, crash),
         services: [...new Set(own.length > 0 ? own.map(({ Name }) => Name) : written)],
         instances: own.map(({ ID }) => ID).filter((one) => !served.includes(one)),

@@ -15,7 +15,7 @@ import {
   PASS_INTERVAL_MS,
   type RegistrarStatus,
 } from '../../../shared/capabilities/registrar/labels/status.js';
-import { logAdvice } from '../../../shared/live/container-log.js';
+import { failureAdvice } from '../../../shared/live/container-advice.js';
 import { type LiveProblem, problem } from '../../../shared/live/index.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -104,7 +104,7 @@ export async function registrarProblems(
   const place = { datacenter, node, host };
   return [
     health.state === 'lagging'
-      ? problem('registrar-lagging', place, health.problem, logAdvice(registrarName(topology.id)))
+      ? problem('registrar-lagging', place, health.problem, failureAdvice(registrarName(topology.id)))
       : problem(
           'registrar-down',
           place,

@@ -13,7 +13,7 @@ import type {
   ListedContainer,
   StaleInstance,
 } from '../../../shared/capabilities/registrar/live/containers.js';
-import { logAdvice } from '../../../shared/live/container-log.js';
+import { failureAdvice } from '../../../shared/live/container-advice.js';
 import { isMaintenanceCheck } from '../../../shared/live/maintenance.js';
 import type { ObservedCheck } from '../../../shared/live/observations.js';
 import { checkCount, worstOf } from '../../../shared/live/service-health.js';
@@ -80,7 +80,9 @@ export function listed(
     ...(typeof registrar === 'object' ? (registrar.containers[id] ?? []) : []),
   ];
   const sentences = [
-    ...(crash === undefined ? [] : [msg`${crashText(name, crash)}. ${logAdvice(name)}`]),
+    ...(crash === undefined
+      ? []
+      : [msg`${crashText(name, crash)}. ${failureAdvice(name, crash.cause === 'start-failed')}`]),
     ...reasons
       .filter(({ code }) => crash === undefined || code !== 'not-running')
       .map((reason) =>

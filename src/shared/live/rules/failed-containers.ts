@@ -1,6 +1,6 @@
 /** Rules on labeled containers that crashed or cannot be registered. */
 import { msg } from '../../text/index.js';
-import { logAdvice } from '../container-log.js';
+import { failureAdvice } from '../container-advice.js';
 import { problem } from '../problems.js';
 import { downText } from '../service-health.js';
 import type { FailedContainer, HostSurvey } from '../survey.js';
@@ -28,7 +28,7 @@ export const FAILED_CONTAINER_RULES: readonly Rule[] = [
         } = container;
         const place = { ...ofNode, host, ...(first !== undefined && { service: first }) };
         if (kind === 'unregistered') return problem('container-unregistered', place, message);
-        const [lost, hint] = [lostWith(container, lostServices), logAdvice(name)];
+        const [lost, hint] = [lostWith(container, lostServices), failureAdvice(name, container.notStarted)];
         if (lost.length === 0) return problem('container-crashed', place, message, hint);
         return lost.map((service) => {
           const outage = downText({ ...ofNode, name: service }, datacenters.length > 1);

@@ -25,8 +25,11 @@ function verdict({ restarts = 0, exit, uptime = 2000, reason, ...state }: Case):
       ...(exit && { exits: { a: { at: STARTED + 1000, requested: false, code: 137, streak: 1, ...exit } } }),
     },
   );
-  return crash && `${crash.cause} ${crash.exitCode}`;
+  return crash && `${crash.cause} ${crash.error ?? crash.exitCode}`;
 }
+
+const NO_ADDRESS = `endpoint api (${'0a'.repeat(32)}): bind:\ncannot assign requested address\u001b[2J`;
+const NOT_STARTED = 'start-failed endpoint api: bind: cannot assign requested address';
 
 const BETWEEN = { Status: 'running', ExitCode: 0, restarts: 3, exit: { at: STARTED - 1, streak: 3 } };
 
@@ -45,6 +48,14 @@ it.each<[string, Case, string | undefined]>([
   ['obeyed SIGTERM unseen', { ExitCode: 143 }, undefined],
   ['has finished', { ExitCode: 0, exit: { code: 0 } }, undefined],
   ['is being removed', { Status: 'removing', exit: {} }, undefined],
+  [
+    'failed to start after a reboot',
+    { Error: NO_ADDRESS, ExitCode: 0, exit: { requested: true } },
+    NOT_STARTED,
+  ],
+  ['failed its first start', { Status: 'created', Error: NO_ADDRESS, ExitCode: 128 }, NOT_STARTED],
+  ['was only created', { Status: 'created', Error: '', ExitCode: 0 }, undefined],
+  ['has no labels and failed to start', { reason: 'not-labelled', Error: NO_ADDRESS }, undefined],
   ['has no labels', { reason: 'not-labelled', exit: {} }, undefined],
   ['is a job of Compose', { reason: 'one-off', exit: {} }, undefined],
 ])('judges a container that %s', (_, given, expected) => {

@@ -26,8 +26,10 @@ export function shownStatus({ status, checkCount, maintenance }: ContainerServic
 
 export interface ContainerCrash {
   /** `failed`: the registrar saw it exit without a request to stop. `unknown`: the registrar did not see the exit. */
-  readonly cause: 'out-of-memory' | 'restart-loop' | 'failed' | 'unknown';
+  readonly cause: 'out-of-memory' | 'restart-loop' | 'failed' | 'unknown' | 'start-failed';
   readonly exitCode: number;
+  /** Docker's error, for `start-failed`. */
+  readonly error?: string;
 }
 
 export interface ListedContainer {
@@ -43,7 +45,7 @@ export interface ListedContainer {
   readonly reason?: Message;
   /** Its labels define a service but are invalid or not allowed. */
   readonly refused: boolean;
-  /** Present if it is labeled, and has ended with an error or keeps restarting. */
+  /** Present if it is labeled, and has ended with an error, keeps restarting, or could not be started. */
   readonly crash?: ContainerCrash;
   /** Labels that are unused, or do not work as they seem to; absent if there are none. */
   readonly remarks?: readonly Message[];
