@@ -11,7 +11,7 @@ import type { ApplySummary, Interrupted, ProgressEvent } from '../engine/types.j
 import type { Change, PlannedChange } from '../operations/cluster.js';
 import type { App } from './app.js';
 import { declined, EXIT } from './exit.js';
-import { type Detail, issueLines, planLines, planSummary } from './print/plan.js';
+import { type Detail, furtherIssues, issueLines, planLines, planSummary } from './print/plan.js';
 import { ApplyProgress, summaryLines } from './print/progress.js';
 
 export interface ExecuteOptions {
@@ -35,10 +35,15 @@ export function showPlan(
   { verbose = false, isApplying = false }: Partial<Pick<Detail, 'verbose' | 'isApplying'>>,
 ): void {
   const { plan, rehearsal } = planned;
-  const detail = { ...detailOf(app, verbose), isApplying };
+  // The checks judge a host for an apply, so they say nothing about other changes.
+  const checks = planned.operation === 'apply' ? planned.checks : [];
+  const detail = { ...detailOf(app, verbose), isApplying, checks };
   if (!app.json) for (const line of planLines(planned, app.style, detail)) app.out.line(line);
-  // With --json, the plan's issues are still shown on standard error, next to the question.
-  else for (const line of issueLines(plan.issues, app.errStyle)) app.err.line(line);
+  else {
+    // With --json, the issues are still shown on standard error, next to the question.
+    const issues = [...furtherIssues(checks, plan, app.errStyle), ...plan.issues];
+    for (const line of issueLines(issues, app.errStyle)) app.err.line(line);
+  }
   for (const { severity, code, message, hint } of plan.issues) {
     if (severity === 'note') continue;
     app.markTold(message, code);

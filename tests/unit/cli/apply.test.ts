@@ -63,6 +63,21 @@ describe('apply', () => {
     );
   });
 
+  it.each([[['--yes']], [['--yes', '--json']], [['--dry-run']]])(
+    '%j shows the host warnings of plan',
+    async (options) => {
+      const addresses = [{ interface: 'eth0', address: '10.0.0.1', private: true }];
+      const facts = { ...bare, docker01: { ...(bare['docker01'] as ReachableFacts), addresses } };
+      const { code, stdout, stderr } = await raftyard(
+        ['apply', document, ...options],
+        fakeIo(),
+        cluster({ facts }),
+      );
+      expect(code).toBe(0);
+      expect(stdout + stderr).toMatch(/warning address: docker01: .*NAT/);
+    },
+  );
+
   it('gives the cause of a blocked plan once, and the whole error in JSON', async () => {
     const { docker: _docker, ...host } = bare['docker01'] as ReachableFacts;
     const services = cluster({ facts: { ...bare, docker01: host } });

@@ -139,7 +139,7 @@ function checkLines(checks: readonly HostCheck[], style: Style): string[] {
 }
 
 /** Returns the warnings and blockers of the host checks, except those that the plan reports itself. */
-function furtherIssues(checks: readonly HostCheck[], plan: Plan, { say }: Style): ShownIssue[] {
+export function furtherIssues(checks: readonly HostCheck[], plan: Plan, { say }: Style): ShownIssue[] {
   const byHost = groupBy(plan.issues, ({ host = '' }) => host);
   return checks.flatMap(({ check, severity, ...found }) => {
     const { host, message } = found;
