@@ -222,6 +222,33 @@ describe('a container that has not opted in', () => {
   });
 });
 
+it('gives the resolver’s own address to a container that asks the bridge of other hosts', () => {
+  const shared = ['172.17.0.1'];
+  const { net, trips } = withResolver('other-dns');
+  const hosts = net.evidence.hosts.map(({ name, setup }) => ({
+    name,
+    setup: mapReading(setup, (host) => {
+      if (name !== 'host2') return host;
+      const moved: typeof host = JSON.parse(JSON.stringify(host).replaceAll('172.17.', '172.30.'));
+      const asking = (one: ContainerSetup): ContainerSetup => ({
+        ...one,
+        ownDns: shared,
+        resolver: one.resolver && { ...one.resolver, nameservers: shared },
+      });
+      return { ...moved, containers: moved.containers.map(asking) };
+    }),
+  }));
+  const changed = new Network({ ...net.evidence, hosts });
+  const broken = trips.flatMap((trip) => walk(changed, trip)).filter(({ state }) => state === 'broken');
+  expect(broken.map(({ message, next = '' }) => `${english(message)}. ${english(next)}`)).toEqual([
+    expect.stringMatching(
+      /^it asks 172.17.0.1, but the resolver on host2 is at 172.30.0.1.*--dns 172.30.0.1/,
+    ),
+  ]);
+  const [first, second] = changed.hosts.map((host) => changed.owner({ host }, '172.17.0.1')?.host.name);
+  expect([first, second]).toEqual(['host1', undefined]);
+});
+
 it('blames macvlan, and no firewall, if a container cannot reach its own host', () => {
   const { said } = withResolver('bridge-firewall', { isCutOff: true });
   expect(said).toEqual([expect.stringMatching(/^fault: .*macvlan.*dns: \[/)]);

@@ -36,7 +36,7 @@ import {
   type Server,
   type Space,
 } from './network.js';
-import { cutOff, notOptedIn, optInAddress, resolverStopped } from './own-resolver.js';
+import { cutOff, notOptedIn, optInAddress, otherResolver, resolverStopped } from './own-resolver.js';
 
 /** Resolvers ignore any further name servers. */
 const MAX_SERVERS = 3;
@@ -289,6 +289,8 @@ function judge(
     (verdict === 'outside' && (good ? !isInCluster(net, to.address) : seemsForeign(net, app, to.address)));
   const denies = (leg: Leg): boolean => isStranger(leg) && (leg.verdict === 'outside' || isFinal(leg));
   if (good === undefined) {
+    const misdirected = otherResolver(net, app);
+    if (misdirected !== undefined) return { leg: undefined, problem: misdirected };
     // Whatever is wrong with its other name servers, they are not meant to know Consul's names.
     const optIn = app.container?.ownDns.length === 0 && optInAddress(net, host);
     const leadsToResolver = host.forwarders.some((one) => !one.isOwn && isForConsul(net, host, one));

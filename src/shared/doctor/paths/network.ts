@@ -62,6 +62,10 @@ export const covers = (listener: Place, { address, port }: Place): boolean =>
 
 export const isSameSpace = (a: Space, b: Space): boolean => a.host === b.host && a.space === b.space;
 
+/** Returns whether an address is a host's own on one of Docker's bridges. Other hosts do not reach it there. */
+export const isBridgeAddress = ({ addresses, bridges }: HostSetup, address: string): boolean =>
+  addresses.some((one) => sameAddress(one, address)) && insideOf(bridges)(address);
+
 export const containerOf = ({ host, space }: Space): ContainerSetup | undefined =>
   host.containers.find(({ name }) => name === space);
 
@@ -119,7 +123,7 @@ export class Network {
     return this.evidence.agents.filter(({ host }) => host === name);
   }
 
-  /** Returns the namespace that has an address. Hosts reuse the addresses of Docker's bridges, so the sender's own host comes first. */
+  /** Returns the namespace that has an address. Hosts reuse the networks of Docker's bridges, so the sender's own host comes first. */
   owner(from: Space, address: string): Space | undefined {
     if (isLoopback(address) || isUnspecified(address)) return from;
     const has = ({ addresses }: HostSetup | ContainerSetup): boolean =>
@@ -127,7 +131,7 @@ export class Network {
     const host = [from.host, ...this.hosts].find(
       (one) => has(one) || one.containers.some(has) || insideOf(one.bridges)(address),
     );
-    if (host === undefined) return undefined;
+    if (host === undefined || (host !== from.host && isBridgeAddress(host, address))) return undefined;
     // An address on a bridge that no container has is a namespace without listeners.
     return has(host) ? { host } : { host, space: host.containers.find(has)?.space ?? '' };
   }

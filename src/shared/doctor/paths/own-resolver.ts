@@ -8,6 +8,7 @@ import type { ContainerSetup, Forwarder, HostSetup } from './evidence.js';
 import {
   containerOf,
   DNS_PORT,
+  isBridgeAddress,
   type Network,
   type Place,
   type Problem,
@@ -15,6 +16,8 @@ import {
   type Server,
   type Space,
 } from './network.js';
+
+const DEFAULT_BRIDGE = '172.17.0.1';
 
 const resolverAddress = ({ forwarders }: HostSetup): string | undefined =>
   forwarders.find(({ isOwn }) => isOwn)?.listens.find(({ address }) => !isLoopback(address))?.address;
@@ -46,6 +49,30 @@ export function notOptedIn(
     : problemAt(host, 'dns-bypassed', msg`it has not opted in to the resolver on ${host.name}`, {
         next: msg`Recreate ${owner} with the resolver as its only DNS server: ${dnsOptions([address])}. Use full names, such as ${name}.`,
       });
+}
+
+/** Returns the problem of a container that names the address which the resolver has on other hosts, as from a shared Compose file. */
+export function otherResolver(
+  net: Network,
+  app: Space & { readonly container?: ContainerSetup | undefined },
+): Problem | undefined {
+  const { host, container } = app;
+  const right = resolverAddress(host);
+  if (container === undefined || right === undefined || container.ownDns.includes(right)) return undefined;
+  const wrong = container.ownDns.find(
+    (address) =>
+      (address === DEFAULT_BRIDGE || net.hosts.some((one) => isBridgeAddress(one, address))) &&
+      !net.server(app, { address, port: DNS_PORT })?.isListening,
+  );
+  if (wrong === undefined) return undefined;
+  return problemAt(
+    host,
+    'dns-bypassed',
+    msg`it asks ${wrong}, but the resolver on ${host.name} is at ${right}`,
+    {
+      next: msg`Recreate ${container.space ?? container.name} with the resolver as its only DNS server: ${dnsOptions([right])}.`,
+    },
+  );
 }
 
 /** Returns why a container cannot reach an address, if its network keeps it from its own host. */
