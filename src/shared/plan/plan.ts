@@ -31,6 +31,8 @@ export function planApply(topology: Topology, facts: Facts, options: PlanOptions
       Object.values(APPLY).reduce((before, phase) => phase(before), draftOf(topology, found, options)),
     );
   const whole = planOn(facts);
+  const occupied = onlyOtherClusters(whole);
+  if (occupied !== undefined) return finishPlan('apply', topology, facts, occupied);
   const others = withoutStoppedDocker(topology, facts, blockingIssues(whole));
   const partial = others && waitingForReached(topology, others, planOn(others));
   const isSafe =
@@ -39,6 +41,15 @@ export function planApply(topology: Topology, facts: Facts, options: PlanOptions
     blockingIssues(partial).length === 0 &&
     partial.issues.filter(isOmission).every(({ code }) => code === 'host-unreachable');
   return finishPlan('apply', topology, facts, isSafe ? partial : whole);
+}
+
+/** Returns a plan's whole content if hosts belong to another cluster. Its other issues would take that cluster's files and secrets for ours. */
+function onlyOtherClusters({ issues }: PlanBuilder): PlanBuilder | undefined {
+  const conflicts = issues.filter(({ code }) => code === 'other-cluster');
+  if (conflicts.length === 0) return undefined;
+  const builder = new PlanBuilder();
+  for (const conflict of conflicts) builder.issue(conflict);
+  return builder;
 }
 
 /** Completes a plan with its digests and its ID. */

@@ -225,7 +225,9 @@ export function conflicts(input: HostInput, existing: ContainerFacts | undefined
   if (!adopted && isForeign) {
     conflict(
       'foreign-container',
-      msg`A container named ${holder.name} (${holder.image}) already exists and was not created by Raftyard`,
+      CLUSTER_LABEL in holder.labels
+        ? msg`A container named ${holder.name} (${holder.image}) already exists and belongs to another Raftyard cluster`
+        : msg`A container named ${holder.name} (${holder.image}) already exists and was not created by Raftyard`,
       ADOPT_CONTAINER,
     );
   }
@@ -266,15 +268,34 @@ export function conflicts(input: HostInput, existing: ContainerFacts | undefined
         : msg`Probably the container ${others.map((container) => container.name)}: stop it or adopt it.`;
     conflict('port-taken', msg`Port ${listener.port}/${listener.protocol} is in use by ${who}`, hint);
   }
+  return [...issues, ...otherCluster(input, issues)];
+}
+
+/** Returns the conflict with another Raftyard cluster, if that has the working directory, or its agent causes the other conflicts. */
+function otherCluster({ node, facts }: HostInput, others: readonly PlanIssue[]): PlanIssue[] {
+  const conflict = { severity: 'conflict', code: 'other-cluster', host: node.host } as const;
   const { state } = facts.workdir;
-  if (state !== undefined && state.clusterId !== node.clusterId) {
-    conflict(
-      'other-cluster',
-      msg`${node.workdir} on this host belongs to the Raftyard cluster ${state.clusterName}`,
-      msg`Use another working directory, or destroy that cluster first.`,
-    );
+  const owner = state?.clusterId === node.clusterId ? undefined : state?.clusterName;
+  const agent = facts.containers.find(
+    ({ running, labels }) => running && (labels[CLUSTER_LABEL] ?? node.clusterId) !== node.clusterId,
+  );
+  if (agent !== undefined && (owner !== undefined || others.some(({ code }) => code === 'port-taken'))) {
+    const message =
+      owner === undefined
+        ? msg`This host runs ${agent.name}, the agent of another Raftyard cluster`
+        : msg`This host runs ${agent.name}, the agent of the Raftyard cluster ${owner}`;
+    return [
+      { ...conflict, message, hint: msg`A host can have only one agent. Use another host for this cluster.` },
+    ];
   }
-  return issues;
+  if (owner === undefined) return [];
+  return [
+    {
+      ...conflict,
+      message: msg`${node.workdir} on this host belongs to the Raftyard cluster ${owner}`,
+      hint: msg`Use another working directory, or destroy that cluster first.`,
+    },
+  ];
 }
 
 /**
