@@ -140,6 +140,8 @@ function checkLines(checks: readonly HostCheck[], style: Style): string[] {
 
 /** Returns the warnings and blockers of the host checks, except those that the plan reports itself. */
 export function furtherIssues(checks: readonly HostCheck[], plan: Plan, { say }: Style): ShownIssue[] {
+  // The checks judge a host for an apply, which an imported cluster cannot have.
+  if (plan.issues.some(({ code }) => code === 'not-managed')) return [];
   const byHost = groupBy(plan.issues, ({ host = '' }) => host);
   return checks.flatMap(({ check, severity, ...found }) => {
     const { host, message } = found;
