@@ -1,4 +1,5 @@
 /** Scripts that reset a practice host. They need no test runner, so the lifecycle runs use them too. */
+import { ENGINE_MARK } from '../../src/shared/capabilities/dns/desired/engine-mark.js';
 import { BUS_FUNCTIONS } from '../../src/shared/shell/firewalld-bus.js';
 import { shortcuts } from '../shortcuts.js';
 
@@ -32,7 +33,12 @@ ids=$(docker ps -aq); [ -z "$ids" ] || docker rm -fv $ids >/dev/null`;
 const FORGET_RESOLVER = `
 if ls -d /etc/raftyard-resolver-* >/dev/null 2>&1 && grep -qs '"dns"' /etc/docker/daemon.json; then
   python3 -c 'import json,os;p="/etc/docker/daemon.json";c={k:v for k,v in json.load(open(p)).items() if not k.startswith("dns")};json.dump(c,open(p,"w")) if c else os.remove(p)'
+  : >${ENGINE_MARK}
+fi
+# A destroy on a busy host leaves this mark too, because the running engine keeps its settings.
+if [ -e ${ENGINE_MARK} ]; then
   ${RESTART_DOCKER}
+  rm ${ENGINE_MARK}
 fi`;
 
 const REMOVE_ALL = `
