@@ -17,10 +17,22 @@ const activeRootAnswer = z
   .object({ ActiveRootID: z.string(), TrustDomain: z.string() })
   .transform(({ ActiveRootID, TrustDomain }) => ({ id: ActiveRootID, trustDomain: TrustDomain }));
 
+const intermediatesAnswer = z
+  .object({
+    Roots: z
+      .array(z.object({ Active: z.boolean(), IntermediateCerts: z.array(z.string()).nullish() }))
+      .nullish(),
+  })
+  .transform(({ Roots }) =>
+    (Roots ?? []).some(({ Active, IntermediateCerts }) => Active && (IntermediateCerts?.length ?? 0) > 0),
+  );
+
 /** All methods fail if Connect is off: see {@link unlessConnectIsOff}. */
 export interface ConnectCaApi {
   /** Returns the root that signs now. Datacenters with the same trust domain share their roots. */
   activeConnectRoot(from?: OtherDatacenter): Promise<z.output<typeof activeRootAnswer>>;
+  /** Returns whether a secondary datacenter has the certificate with which it signs. It gets that from the primary one. */
+  hasIntermediateCa(): Promise<boolean>;
   /** Needs operator:write, because the answer may contain the CA's key. */
   connectCa(): Promise<ConnectCaConfiguration>;
   /** Another key makes Consul create a new root, which the old one cross-signs. Needs operator:write. */
@@ -38,6 +50,7 @@ export const unlessConnectIsOff = <T>(request: Promise<T>, otherwise: T): Promis
 export function connectCaMethods({ get, put }: Requester): ConnectCaApi {
   return {
     activeConnectRoot: (from) => get(activeRootAnswer, `/v1/connect/ca/roots${datacenterQuery(from)}`),
+    hasIntermediateCa: () => get(intermediatesAnswer, '/v1/connect/ca/roots'),
     connectCa: () => get(configurationAnswer, '/v1/connect/ca/configuration'),
     async setConnectCa(configuration) {
       await put('/v1/connect/ca/configuration', JSON.stringify(configuration), { secret: true });

@@ -3,14 +3,17 @@
  * the others one after the other. In a new cluster: everything at once, as far as tokens allow it.
  * Source: https://developer.hashicorp.com/consul/docs/upgrade/instructions/general
  */
-import { primaryDatacenter } from '../../desired/index.js';
+
+import { primaryDatacenter, templateOf } from '../../desired/index.js';
 import type { DesiredNode } from '../../desired/types.js';
+import { msg } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import type { PlanBuilder } from '../builder.js';
 import type { Ordered } from '../draft.js';
 import type { Datacenter, NodeWork } from '../host/work.js';
 import type { PlanOptions } from '../options.js';
 import { addAgentTokens, needsMoreRights, withoutToken } from '../security/acl.js';
+import { addSecretFile } from '../security/secrets.js';
 import type { RollOut } from '../security/stages.js';
 import { addClients, addServers } from './datacenter.js';
 import type { AtOnce } from './rolling.js';
@@ -95,6 +98,25 @@ function oneAfterTheOther(
   return { proven, ended: turn, given: tokens ? [...given] : undefined };
 }
 
+/**
+ * Returns whether a datacenter's first leader will ask the primary one for the CA that signs its clients' certificates. If it lacks the
+ * replication token then, it is refused and does not recover.
+ */
+const asksForCa = ({ topology }: Order, { name, leadership }: Datacenter): boolean =>
+  topology.secure.tls && leadership === 'new' && name !== primaryDatacenter(topology);
+
+/** Adds the steps that write the tokens of a datacenter's servers, which then start only after them. */
+function addTokenFiles(builder: PlanBuilder, { works }: Datacenter, needs: readonly string[]): void {
+  for (const { node } of works)
+    if (node.role === 'server' && node.secret !== undefined) {
+      const file = { path: node.secret.path, template: templateOf(node.secret) };
+      addSecretFile(builder.lane(node), node.secret, file, {
+        after: msg`contains the agent’s token for its next start`,
+        needs,
+      });
+    }
+}
+
 function allServersFirst(
   builder: PlanBuilder,
   order: Order,
@@ -103,7 +125,7 @@ function allServersFirst(
 ): Ordered {
   const { datacenters, saved, atOnce, makeTokens } = order;
   const proven: string[] = [];
-  const planned = datacenters.map((datacenter) => {
+  const add = (datacenter: Datacenter) => {
     const servers = addServers(builder, datacenter, {
       together: false,
       turn: [...saved, ...proven],
@@ -112,11 +134,16 @@ function allServersFirst(
     });
     proven.push(...servers.proven);
     return { datacenter, servers };
-  });
+  };
+  const late = tokens ? datacenters.filter((one) => asksForCa(order, one)) : [];
+  const early = datacenters.filter((one) => !late.includes(one)).map(add);
+  const made = tokens ? makeTokens([...proven]) : [...proven];
+  for (const datacenter of late) addTokenFiles(builder, datacenter, made);
+  const planned = [...early, ...late.map(add)];
   const begins = planned.some(({ servers }) => servers.begins);
-  const made = tokens ? makeTokens(proven) : proven;
-  const federated = federate(builder, order, begins, made);
-  const given = [...made, ...addAgentTokens(builder, tokenless.filter(hasAgent), [...made, ...federated])];
+  const ready = late.length === 0 ? made : [...new Set([...made, ...proven])];
+  const federated = federate(builder, order, begins, ready);
+  const given = [...made, ...addAgentTokens(builder, tokenless.filter(hasAgent), [...ready, ...federated])];
   let turn: readonly string[] = [];
   for (const { datacenter, servers } of planned) {
     // The servers report their members only with tokens.

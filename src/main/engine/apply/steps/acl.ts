@@ -23,6 +23,7 @@ import { msg, suggest } from '../../../../shared/text/index.js';
 import { keptSettingsOf } from '../../../../shared/topology/kept-security.js';
 import { addressOf } from '../../../../shared/values/index.js';
 import { apiEndpoint, type ConsulApi } from '../../../consul/client.js';
+import { unlessConnectIsOff } from '../../../consul/connect-ca.js';
 import { runInContainer } from '../../../consul/exec-http.js';
 import { attempt } from '../../../consul/reading.js';
 import { allInOrder, forEachAtOnce } from '../../../lib/concurrent.js';
@@ -45,6 +46,7 @@ import type { ClusterSecrets } from '../../secrets/index.js';
 import { accessorOf } from '../../secrets/tokens.js';
 import {
   type Action,
+  agentOf,
   agentWith,
   pollInStep,
   retryUntilReady,
@@ -355,6 +357,16 @@ async function needReadable(context: StepContext): Promise<void> {
   });
 }
 
+/** A client gets no certificate before that. @throws RaftyardError consul-api */
+async function needSigningCa(context: StepContext): Promise<void> {
+  if (await unlessConnectIsOff(agentOf(context).hasIntermediateCa(), true)) return;
+  throw new RaftyardError('consul-api', msg`this datacenter cannot sign certificates for its clients yet`, {
+    host: context.connection.host.name,
+    hint: msg`Its leader gets a CA from the primary datacenter. Restart its servers with \`raftyard restart\`, then apply again.`,
+    retryable: true,
+  });
+}
+
 /** Sets the agent's token at runtime; its configuration file has it for the next start. Waits until the node is in the catalog. */
 export async function giveAgentToken(
   action: Action<'agent-token'>,
@@ -382,6 +394,11 @@ export async function giveAgentToken(
   });
   if (action.replication && secrets.has(READ_TOKEN))
     await retryUntilReady(context, () => needReadable(context));
+  const hasClients = [...context.nodes.values()].some(
+    ({ role, datacenter }) => role === 'client' && datacenter === place?.datacenter,
+  );
+  if (action.replication && context.topology.secure.tls && hasClients)
+    await retryUntilReady(context, () => needSigningCa(context));
   // The leader of a new secondary datacenter registers its members a moment later. Until then, no session can be created.
   if (action.replication)
     await pollInStep(context, { everyMs: 250, withinMs: 10_000 }, async () =>
