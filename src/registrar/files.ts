@@ -7,12 +7,15 @@ import type { RegistrarSettings } from '../shared/capabilities/registrar/labels/
 import type { RegistrarStatus } from '../shared/capabilities/registrar/labels/status.js';
 
 const isText = (value: unknown): value is string => typeof value === 'string' && value !== '';
+const isAddress = (value: unknown): boolean => isText(value) && isIP(value) !== 0;
 
 const RULES: Readonly<Record<keyof RegistrarSettings, (value: unknown) => boolean>> = {
   agent: (value) => isText(value) && value.startsWith('http://') && URL.canParse(value),
   token: (value) => value === undefined || (isText(value) && /^[\x21-\x7e]+$/.test(value)),
   node: isText,
-  address: (value) => isText(value) && isIP(value) !== 0,
+  address: isAddress,
+  checkAddress: (value) => value === undefined || isAddress(value),
+  wanAddress: (value) => value === undefined || isAddress(value),
   allowedNames: (value) => value === undefined || (Array.isArray(value) && value.every(isText)),
   labelsOnly: (value) => value === undefined || value === true,
   fastChecks: (value) => value === undefined || value === true,

@@ -1,4 +1,5 @@
 /** Request handlers for hosts that are not yet part of a cluster: SSH configuration, connection test, secrets. */
+
 import { RaftyardError, toEnvelope } from '../../shared/errors.js';
 import type { HostInput, HostTest } from '../../shared/ipc/index.js';
 import { msg } from '../../shared/text/index.js';
@@ -6,6 +7,7 @@ import { sshSettings } from '../../shared/topology/index.js';
 import type { Host } from '../../shared/topology/types.js';
 import { isIpAddress } from '../../shared/values/index.js';
 import { interfaceAddresses } from '../features/init/addresses.js';
+import { findPrivateNetwork } from '../features/init/private-network.js';
 import { type HostConnection, withHost } from '../host/index.js';
 import type { ClusterOperations } from '../operations/cluster.js';
 import { readSshConfig } from '../store/ssh-config/index.js';
@@ -60,6 +62,16 @@ export function hostHandlers(
 ) {
   return {
     'hosts:ssh-config': () => readSshConfig(),
+    'hosts:private-network': ({ task, hosts, others }) =>
+      tasks.run(task, async (signal) => ({
+        addresses:
+          (await findPrivateNetwork(
+            { connections },
+            hosts.map(hostOfInput),
+            signal,
+            others.map(hostOfInput),
+          )) ?? null,
+      })),
     'hosts:test': ({ task, host, others }) =>
       tasks.run(task, async (signal): Promise<HostTest> => {
         const all = [host, ...(others ?? [])].map(hostOfInput);

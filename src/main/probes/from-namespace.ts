@@ -85,7 +85,7 @@ function outcomeIn(lines: readonly string[], probe: Probe, number: number, pid: 
   if (error !== undefined)
     return /refused|reset/.test(error)
       ? { result: 'refused' }
-      : /unreachable|No route|not permitted|denied|timed out/.test(error)
+      : /unreachable|No route|not permitted|denied|timed out|Cannot assign|not supported/.test(error)
         ? { result: 'unreachable' }
         : UNTESTED;
   if (probe.name === undefined) return { result: 'silent' };

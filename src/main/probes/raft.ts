@@ -71,6 +71,8 @@ interface Server {
   readonly host: string;
   /** IP address. */
   readonly address: string;
+  /** Raft may still list it under this address. */
+  readonly formerAddress?: string | undefined;
   readonly container: string;
 }
 
@@ -144,10 +146,10 @@ async function statesByLogs(
   ]);
   const logs = new Map(read);
   const top = Math.max(...read.map(([, log]) => log?.lastIndex ?? 0));
-  return servers.map(({ name, address }) => ({
+  return servers.map(({ name, address, formerAddress = address }) => ({
     name,
     address,
-    voter: voters.includes(address),
+    voter: voters.includes(address) || voters.includes(formerAddress),
     healthy: isSettledVoter({
       down: !logs.has(name),
       followsLeader: true,
@@ -171,7 +173,8 @@ export async function readServerStates(
   const [report, answers] = await Promise.all([firstReport(reached, connect), askServers(reached, connect)]);
   if (report === null) return await statesByLogs(servers, answers, connect);
   return report.map(({ name, voter, healthy, ...server }) => {
-    const address = addressOf(server.address);
+    const listed = addressOf(server.address);
+    const address = servers.find(({ formerAddress }) => formerAddress === listed)?.address ?? listed;
     const answer = answers.find(({ node }) => node.address === address);
     const signs = {
       down: answer?.problem !== undefined,

@@ -16,6 +16,7 @@ import { type HintButton, hintButton } from './hint-actions.js';
 import { operateNode, setMaintenance } from './nodes.js';
 import { notify, notifyError } from './notify.js';
 import { backUp, checkHosts, openService, openServicesTab, showLog } from './pages.js';
+import { KEEP_PRIVATE, keepPrivate } from './private-ports.js';
 import { watch } from './watch.js';
 
 const STARTS_AT_ONCE = 8;
@@ -109,6 +110,8 @@ export function buttonOf(remedy: Remedy): HintButton | null {
       };
     case 'end-maintenance':
       return { label: msg`End maintenance`, run: () => endMaintenance(remedy.node, remedy.service) };
+    case 'keep-private':
+      return { label: KEEP_PRIVATE, run: () => keepPrivate(remedy.entries) };
     case 'log':
       return { label: msg`Logs of ${remedy.node}`, run: () => showLog(remedy.node) };
     case 'place':

@@ -15,6 +15,8 @@ export interface AgentQuestion {
   readonly advertise: string;
   /** Address for servers of other datacenters; absent if it is the same as `advertise`. */
   readonly advertiseWan?: string;
+  /** A client advertises that address too. */
+  readonly wanServices?: boolean | undefined;
   /** Number of servers in the datacenter. */
   readonly servers: number;
   /** Classic style: this server gets the bootstrap flag. */
@@ -42,10 +44,12 @@ export const RETRY_INTERVAL_SECONDS: Readonly<Record<AgentQuestion['style'], num
 };
 
 /** Returns the WAN federation options. Source: https://developer.hashicorp.com/consul/docs/east-west/wan-federation/create */
-function wanArguments({ style, role, advertiseWan, wanJoin = [] }: AgentQuestion): string[] {
-  if (role === 'client' || wanJoin.length === 0) return [];
+function wanArguments({ style, role, advertiseWan, wanServices, wanJoin = [] }: AgentQuestion): string[] {
+  if (wanJoin.length === 0) return [];
+  const advertised = advertiseWan === undefined ? [] : ['-advertise-wan', advertiseWan];
+  if (role === 'client') return wanServices ? advertised : [];
   return [
-    ...(advertiseWan === undefined ? [] : ['-advertise-wan', advertiseWan]),
+    ...advertised,
     ...wanJoin.flatMap((address) => ['-retry-join-wan', joinAddress(address, 8302)]),
     ...(style === 'robust' ? ['-retry-interval-wan', '5s'] : []),
   ];

@@ -228,6 +228,7 @@ function desiredContainer(
       datacenter: datacenter.name,
       advertise: host.advertise,
       ...defined({ advertiseWan: host.advertiseWan }),
+      wanServices: topology.wanServices,
       servers: serversOf(datacenter).length,
       bootstrap: node === bootstrapServer(datacenter),
       join: joinAddresses(context, datacenter, node),

@@ -198,6 +198,8 @@ export interface DesiredNode {
   readonly advertise: string;
   /** Address at which servers of other datacenters reach it. */
   readonly wanAddress: string;
+  /** Behind NAT: the host's own address for which `advertise` stands. Present only with a registrar. */
+  readonly localAddress?: string;
   /** Address of the agent's HTTP API as set in the document; absent: the address that Raftyard configures. */
   readonly httpApi?: string;
   readonly workdir: string;
@@ -223,7 +225,39 @@ export interface DesiredNode {
   readonly dns?: DesiredDns;
   /** Present with `api: containers`: the interface on whose address the HTTP API listens too. */
   readonly containerApi?: { readonly bridge: string };
+  /** Present if the document has `privatePorts`. */
+  readonly privatePorts?: DesiredPrivatePorts;
   readonly firewall: DesiredFirewall;
+}
+
+/** The private ports of a host. An entry is a port or a range. */
+export interface DesiredPrivatePorts {
+  /** The interface of Docker's default bridge. */
+  readonly bridge: string;
+  /** The agent's ports; empty if they are not private. */
+  readonly consul: readonly string[];
+  /** The user's ports. */
+  readonly ports: readonly string[];
+  /** The document's networks, and the advertise addresses outside them. All hosts share this list, and the next. */
+  readonly admitted: readonly string[];
+  /** The hosts that have a node. Their SSH address is absent if the document has networks. */
+  readonly members: readonly { readonly host: string; readonly login?: string }[];
+}
+
+/** The rules of a host's private ports. */
+export interface PrivateRules extends Pick<DesiredPrivatePorts, 'consul' | 'ports'> {
+  /** Addresses and networks. */
+  readonly admitted: readonly string[];
+  /** Docker's bridges that have a name of their own, apart from the default one. */
+  readonly bridges: readonly string[];
+}
+
+/** What a host's guard protects. */
+export interface GuardSettings {
+  /** The interface of Docker's default bridge. */
+  readonly bridge: string;
+  readonly api: boolean;
+  readonly private?: PrivateRules | undefined;
 }
 
 /** Where an agent listens. */

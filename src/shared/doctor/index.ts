@@ -5,6 +5,7 @@ import { showsNoFailure } from '../live/status.js';
 import type { LiveProblem } from '../live/types.js';
 import { gapOf, visibleIn } from '../reading.js';
 import { english } from '../text/index.js';
+import { isMuted } from '../topology/mute.js';
 import { defined } from '../values/defined.js';
 import { explain, isOutOfSight, withCauses } from './causes.js';
 import { isFault, NOTE_CODES, severityOf } from './codes.js';
@@ -61,13 +62,6 @@ export function caseOf(evidence: InspectedEvidence) {
   };
 }
 
-const isMutedBy = (finding: Finding) => (mute: MutedRisk) =>
-  finding.severity === 'risk' &&
-  mute.code === finding.code &&
-  (['datacenter', 'node', 'host', 'service'] as const).every(
-    (key) => mute[key] === undefined || mute[key] === finding[key],
-  );
-
 export function evaluate(evidence: InspectedEvidence, mutes: readonly MutedRisk[] = []): DoctorResult {
   const { start, notes, remarks } = caseOf(evidence);
   const rules = RULES.flatMap((declared) => declared.rules);
@@ -91,7 +85,7 @@ export function evaluate(evidence: InspectedEvidence, mutes: readonly MutedRisk[
     },
   );
   const unmuted = all.filter((one) => one.severity !== 'note');
-  const findings = unmuted.filter((finding) => !mutes.some(isMutedBy(finding)));
+  const findings = unmuted.filter((finding) => finding.severity !== 'risk' || !isMuted(mutes, finding));
   const faults = c.causes.filter(isFault);
   const isUnknown = faults.every((one) => isOutOfSight(one) || isOnlySilent(one, c));
   const hide = findingRedactor(evidence);

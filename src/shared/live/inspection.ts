@@ -152,6 +152,12 @@ const agent = z.object({
   certificates: reading(certificates),
 });
 
+/** The rules of private ports, for each cluster that has some on a host. */
+export const privatePorts = list(
+  z.object({ ports: names, admitted: names, bridges: names, closesRoutes: flag }),
+  100,
+);
+
 const hostFacts = z.object({
   /** The IP addresses of the host's interfaces, and the one by which it was named. */
   addresses: names,
@@ -160,6 +166,7 @@ const hostFacts = z.object({
   firewall: z.enum(['firewalld', 'ufw']).optional(),
   /** The rules of the iptables chains INPUT and OUTPUT that drop or reject, as `iptables -S` prints them. */
   denials: list(z.object({ text: line }), 1000).optional(),
+  privatePorts: privatePorts.exactOptional(),
   /** `program` is empty if the login user may not see it. */
   listeners: list(z.object({ port: number, program: name }), 100_000),
   /** Why the host's containers cannot be listed, if Docker is installed. */

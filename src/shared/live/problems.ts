@@ -65,6 +65,7 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'snapshot-old': 'warning',
   'no-backups': 'note',
   'services-truncated': 'warning',
+  'service-public': 'note',
   'dns-musl': 'note',
   'dns-short-names': 'note',
   'resolver-unreachable': 'warning',

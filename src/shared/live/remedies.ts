@@ -13,6 +13,7 @@ export type Remedy =
   | { readonly kind: 'start'; readonly nodes: readonly NodeRef[] }
   | { readonly kind: 'start-docker'; readonly hosts: readonly string[] }
   | { readonly kind: 'end-maintenance'; readonly node: string; readonly service?: string }
+  | { readonly kind: 'keep-private'; readonly entries: readonly string[] }
   | { readonly kind: 'log'; readonly node: string }
   | { readonly kind: 'place'; readonly datacenter: string; readonly node?: string }
   /** @param field path below the host's entry in the document */
@@ -141,6 +142,7 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'registrar-lagging': () => [{ kind: 'page', page: 'services' }, PLAN],
   'resolver-down': suggestedOrPlan,
   'containers-blocked': (problem) => [PLAN, place(problem)],
+  'service-public': ({ privatePorts = [] }) => [{ kind: 'keep-private', entries: privatePorts }],
   'resolver-upstream': (problem) => [PLAN, place(problem)],
   'resolver-silent': (problem) => [PLAN, place(problem)],
   'dns-musl': { manual: msg`Raftyard adds resolvers only if the document has dns.resolver: true.` },
@@ -183,6 +185,8 @@ export function remedyTest(
         return canFollow(remedy.action, offers) && !unsafe.has(remedy.action);
       case 'start':
         return remedy.nodes.every(({ node }) => offersFor(node).agent);
+      case 'keep-private':
+        return canRun('apply', offers);
       case 'log':
         return canRun('logs NODE', offers);
       case 'end-maintenance':

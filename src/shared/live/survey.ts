@@ -50,6 +50,7 @@ const problem = schemaOf<LiveProblem>()(
     service: name.exactOptional(),
     message: sentence,
     sets: list(serverSet, MAX_SERVERS).exactOptional(),
+    privatePorts: names.exactOptional(),
   }),
 );
 
@@ -137,6 +138,8 @@ const health = z.object({
   lacksTimer: flag.exactOptional(),
   /** TCP ports that should listen only on loopback but do not. */
   open: list(number, 1000),
+  /** One of the host's own interfaces has a public address. */
+  isPublic: z.literal(true).exactOptional(),
   /** The host has the record of an adoption. */
   adopted: z.literal(true).exactOptional(),
   /** An adoption, or the return from one, has begun and not ended. */
@@ -197,6 +200,10 @@ const failedContainer = z.object({
 });
 export type FailedContainer = z.output<typeof failedContainer>;
 
+/** `ports`: the entries of `privatePorts` that would close it. */
+const publicService = z.object({ service: name, ports: names, muted: flag });
+export type PublicService = z.output<typeof publicService>;
+
 const host = z.object({
   host: name,
   /** The document gives the host a timer that saves daily snapshots. */
@@ -216,6 +223,8 @@ const host = z.object({
   blocked: reading(
     list(z.object({ service: name, address: name, port: number, firewall: name, command: line }), 10_000),
   ).exactOptional(),
+  /** The node's instances that are open on a public address; only for a managed host that has one. */
+  publicServices: reading(list(publicService, 10_000)).exactOptional(),
   containerDns: reading(containerDns).exactOptional(),
   /** Running servers of this cluster that the document does not have here. `member`: the server is in the gossip pool, as during a migration. */
   formerServers: reading(

@@ -196,6 +196,7 @@ export type LiveProblemCode =
   | 'dns-short-names'
   | 'resolver-unreachable'
   | 'containers-blocked'
+  | 'service-public'
   | 'resolver-down'
   | 'resolver-silent'
   | 'resolver-upstream'
@@ -229,6 +230,8 @@ export interface LiveProblem {
   readonly remedies?: readonly string[];
   /** For `split-servers`: the sets of servers that claim the datacenter. */
   readonly sets?: readonly ServerSet[];
+  /** For `service-public`: the entries that the document's `privatePorts` lacks. */
+  readonly privatePorts?: readonly string[];
 }
 
 /** What an ACL token, or a load balancer, can make unavailable. `raft`: voters, quorum and autopilot. */

@@ -25,6 +25,7 @@ const TRANSIENT: ReadonlySet<IssueCode> = new Set<IssueCode>([
   ...REGISTRATION_CODES,
   'containers-blocked',
   'host-unreachable',
+  'private-ports',
   'image-unavailable',
   'work-unfinished',
   // Releases gave this another severity.
@@ -37,6 +38,7 @@ const TRANSIENT: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'firewall-needs-restart',
   'keyring-queued',
   'api-reload-gap',
+  'ipv6-containers',
   'listen-loopback',
   'not-checked',
   'resolver-loopback-name',
@@ -91,7 +93,7 @@ function releasedActions(steps: PlanContent['steps']): Step['action'][] {
   });
 }
 
-/** Muting a risk concerns only `doctor`, so it keeps a saved plan valid. */
+/** Muting a risk changes no host, so it keeps a saved plan valid. */
 export const documentDigestOf = ({ mute: _mute, ...deployed }: Topology): string => digestOf(deployed);
 
 const LONG_LIST = 32;

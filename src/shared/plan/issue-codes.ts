@@ -114,6 +114,8 @@ export type IssueCode =
   | 'image-gone'
   | 'image-nowhere'
   | 'image-unavailable'
+  | 'ipv6-clients'
+  | 'ipv6-containers'
   | 'keyless'
   | KeyringIssueCode
   | 'kits-outdated'

@@ -99,11 +99,9 @@ export function limitIssues(builder: PlanBuilder, draft: Draft): void {
     message: msg`Not checked or changed, because of the limit: ${hostsIn(skipped.length)} (${nameList(skipped.map(({ host }) => host))})`,
   });
   const joining = nodeWorkOf(draft).filter(({ need }) => need === 'run');
-  if (
-    joining.length > 0 &&
-    hasPeerRules(topology) &&
-    nodeWorkOf(draft).some((work) => work.facts.firewall.active)
-  )
+  const hasFirewalls = hasPeerRules(topology) && nodeWorkOf(draft).some((work) => work.facts.firewall.active);
+  const hasGuards = topology.privatePorts !== undefined && topology.networks === undefined;
+  if (joining.length > 0 && (hasFirewalls || hasGuards))
     builder.issue({
       severity: 'confirm',
       code: 'limit-firewalls',

@@ -6,6 +6,7 @@ import { settingsIssues } from './agent-config/changes.js';
 import { validateFirst } from './agent-config/validate.js';
 import type { PlanBuilder } from './builder.js';
 import { PLAN_PARTS } from './capabilities.js';
+import { ipv6Issues } from './cluster/addresses.js';
 import { addMinQuorum, addSettings } from './cluster/autopilot.js';
 import { prepareDatacenter } from './cluster/datacenter.js';
 import { addFailedChecks } from './cluster/failed-checks.js';
@@ -148,6 +149,16 @@ const snapshotBeforeUpgrade = findingPhase((builder, draft) => {
   const { datacenters, options } = draft;
   const led = options.snapshot === false ? [] : datacenters.filter(({ leadership }) => leadership === 'led');
   return { saved: addSnapshots(builder, led, hasAcls(draft)) };
+});
+
+/** Lets new and changed addresses through the capabilities' own rules. */
+const admitAddresses = findingPhase((builder, draft) => {
+  const { membership, saved } = draft;
+  const ids = hooks(PLAN_PARTS, 'admitAddresses').flatMap((add) => add(builder, draft));
+  return {
+    membership: { ...membership, opened: [...(membership.opened ?? []), ...ids] },
+    saved: [...saved, ...ids],
+  };
 });
 
 /** Frees the names of nodes that move to another host, and the hosts of nodes that are renamed. */
@@ -318,6 +329,7 @@ export const APPLY = {
   checkAdoption,
   checkDocument,
   checkListen,
+  checkIpv6: phase(ipv6Issues),
   checkRuntime,
   checkSettings,
   checkVersions,
@@ -333,6 +345,7 @@ export const APPLY = {
   prepareHosts,
   checkNetworks: phase(networkIssues),
   snapshotBeforeUpgrade,
+  admitAddresses,
   moveNodes,
   prepareCapabilities,
   startAgents,

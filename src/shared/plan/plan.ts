@@ -108,6 +108,7 @@ const LEFT_OUT: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'keyring-waits',
   'ca-waits',
   'exposure-waits',
+  'private-waits',
 ]);
 
 /**

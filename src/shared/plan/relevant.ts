@@ -27,7 +27,7 @@ function relevant(facts: HostFacts): unknown {
   // The registry's response may time out or vary; its consequences are already issues of the plan.
   const { pullable: _pullable, schema1: _schema1, pullProblem: _problem, ...image } = facts.image ?? {};
   // It only leads to a note, and saved plans of releases lack it.
-  const { atReload: _atReload, ...containerApi } = facts.containerApi ?? {};
+  const { atReload: _atReload, private: privatePorts, ...containerApi } = facts.containerApi ?? {};
   return {
     user: facts.user,
     root: facts.root,
@@ -54,6 +54,8 @@ function relevant(facts: HostFacts): unknown {
     firewall: { ...facts.firewall, lookalikes: undefined },
     dns: facts.dns === undefined ? null : relevantDns(facts.dns, busyWith(facts).length > 0),
     ...(facts.containerApi === undefined ? {} : { containerApi }),
+    // Containers come and go.
+    ...(privatePorts && { privatePorts: { ...privatePorts, published: undefined } }),
     workdir: {
       exists: facts.workdir.exists,
       files: facts.workdir.files,

@@ -43,6 +43,7 @@ const TABLE: { readonly [Kind in StepKind]: Row } = {
   'firewall-enable':   ['host',      'none',     'keeps',   'no',      'no',      4,    []],
   'api-guard':         ['host',      'none',     'keeps',   'no',      'no',      4,    []],
   'api-check':         ['none',      'none',     'keeps',   'no',      'no',      null, []],
+  'private-trial':     ['none',      'none',     'keeps',   'no',      'no',      null, []],
   'docker-install':    ['engine',    'none',     'keeps',   'confirm', 'no',      1,    []],
   'docker-chains':     ['host',      'engine',   'keeps',   'confirm', 'no',      null, []],
   'image-pull':        ['image',     'none',     'keeps',   'no',      'no',      4,    []],

@@ -272,6 +272,8 @@ export type StepAction =
       readonly live: boolean;
       /** The running agent is a client, and becomes a server. */
       readonly promoted?: true;
+      /** The address that the server has until then, if it gets another. */
+      readonly from?: string;
     }
   | {
       readonly kind: 'container-remove';

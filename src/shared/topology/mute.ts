@@ -42,5 +42,21 @@ export const muteSetting = custom({
   onChange: 'none',
   schema: z.array(mutedRisk).max(1000),
   read: (written): readonly Readonly<z.infer<typeof mutedRisk>>[] | undefined => written,
-  description: 'Risks that you have accepted. `doctor` counts them, but does not describe them.',
+  description:
+    'Risks that you have accepted. `doctor` counts them, but does not describe them. `status` leaves out a muted `service-public`.',
 });
+
+type Muted = z.infer<typeof mutedRisk>;
+
+/** Returns whether one of a document's mutes names a risk, and no other place than the risk's. */
+export const isMuted = (
+  mutes: readonly Readonly<Muted>[] | undefined,
+  risk: { readonly [Key in keyof Muted]: Muted[Key] | undefined },
+): boolean =>
+  (mutes ?? []).some(
+    (mute) =>
+      mute.code === risk.code &&
+      (['datacenter', 'node', 'host', 'service'] as const).every(
+        (key) => mute[key] === undefined || mute[key] === risk[key],
+      ),
+  );

@@ -1,6 +1,6 @@
 /** Serializes a topology to a readable document: choices are written out, defaults are omitted. */
 
-import { Document } from 'yaml';
+import { Document, isSeq } from 'yaml';
 import { defined } from '../values/defined.js';
 import { configOf } from './agent-config/keys.js';
 import { asWritten } from './defaults.js';
@@ -12,6 +12,8 @@ import { PARSE_OPTIONS } from './source.js';
 import { DOCUMENT_VERSION, type Host, type Node, type SshSettings, type Topology } from './types.js';
 
 const HEADER = ' A Consul cluster on Docker hosts. Check it with: raftyard validate FILE';
+const PRIVATE_PORTS =
+  " Only the cluster's hosts and their containers reach these. Add your own, such as 5432.";
 
 /** Print options of every document: long lines are not folded. */
 export const PRINT_OPTIONS = { lineWidth: 0, indentSeq: true } as const;
@@ -111,5 +113,10 @@ export function serialiseTopology(topology: Topology, { ssh = {}, clients = [] }
     { ...PARSE_OPTIONS, aliasDuplicateObjects: false },
   );
   document.commentBefore = HEADER;
-  return document.toString(PRINT_OPTIONS);
+  const privatePorts = document.get('privatePorts');
+  if (isSeq(privatePorts)) {
+    privatePorts.flow = true;
+    privatePorts.comment = PRIVATE_PORTS;
+  }
+  return document.toString({ ...PRINT_OPTIONS, flowCollectionPadding: false });
 }

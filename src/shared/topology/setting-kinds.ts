@@ -77,7 +77,8 @@ export type Field = Declaration &
     | ({ readonly control: 'text'; readonly numeric?: true } & Pick<TextOptions, 'mono' | 'suggestions'>)
     | { readonly control: 'number'; readonly min: number; readonly max: number }
     | { readonly control: 'choice'; readonly choices: Readonly<Record<string, Choice>> }
-    | { readonly control: 'switch' | 'yes-no' | 'lines' }
+    | { readonly control: 'lines'; readonly numeric?: true }
+    | { readonly control: 'switch' | 'yes-no' }
   );
 
 /** A key of the document. `Value` is its type in the topology, and includes undefined if the key can be absent there. */

@@ -13,8 +13,9 @@ import { defaultsSetting, withDefaults } from './defaults.js';
 import * as rule from './fields.js';
 import { installDockerSetting } from './install-docker.js';
 import { keptSecuritySetting } from './kept-security.js';
-import { type Fields, fields, writtenAt } from './lenient.js';
+import { type Fields, fields, list as listOf, writtenAt } from './lenient.js';
 import { muteSetting } from './mute.js';
+import { privatePortsSetting } from './private-ports.js';
 import { pullSetting } from './pull.js';
 import { registerContainersSetting } from './register-containers.js';
 import { secureSetting } from './secure-parts.js';
@@ -188,6 +189,17 @@ export const SETTINGS = {
       "What Raftyard does with each host's firewall: open Consul's ports to the cluster's other hosts (`open`), stop the firewall (`disable`), or leave it unchanged (`leave`).",
   }),
   networks: networksSetting,
+  privatePorts: privatePortsSetting,
+  wanServices: flag({
+    onChange: 'restart',
+    section: 'network',
+    visible: (document) =>
+      'wanServices' in document || listOf(document['hosts']).some((host) => 'advertiseWan' in fields(host)),
+    label: msg`WAN addresses for services`,
+    help: msg`Other datacenters get a host’s WAN address for its services, if their ports are published there. Applies to the whole cluster.`,
+    description:
+      "Answer lookups from other datacenters with the `advertiseWan` address of a service's host, if the service's port is published on that address. Clients that have `advertiseWan` restart once.",
+  }),
   data: choice({
     onChange: 'move',
     default: 'volume',

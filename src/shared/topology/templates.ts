@@ -6,6 +6,7 @@ import { defaultApi } from './api.js';
 import { type NewHost, newTopology } from './create.js';
 import { NEW_DEFAULTS } from './defaults.js';
 import { freeName, type HostFields } from './edits.js';
+import { NEW_PRIVATE_PORTS } from './private-ports.js';
 import { FULLY_SECURED, NOT_SECURED } from './secure-parts.js';
 import { serialiseTopology } from './serialise.js';
 
@@ -51,6 +52,7 @@ export function fromTemplate(template: TemplateName, choice: TemplateChoice): st
   return serialiseTopology(
     {
       ...made,
+      privatePorts: NEW_PRIVATE_PORTS,
       ...(template === 'empty' && { datacenters: [{ name: 'dc1', nodes: [] }] }),
     },
     { ssh: choice.ssh ?? {} },

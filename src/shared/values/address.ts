@@ -52,16 +52,19 @@ export function isNotOneHost(text: string): boolean {
 /** Reserved for benchmarks (RFC 2544), and used by the practice range: not routed on the internet either. */
 const BENCHMARKING = ipaddr.IPv4.parseCIDR('198.18.0.0/15');
 
+export function isPracticeAddress(text: string): boolean {
+  const address = parse(text);
+  return address?.kind() === 'ipv4' && address.match(BENCHMARKING);
+}
+
+/** Returns whether an address is routed on the internet. Those of documentation are not. */
+export const isGlobalAddress = (text: string): boolean => parse(text)?.range() === 'unicast';
+
 /** Returns whether an address is in a private network: RFC 1918, RFC 6598 (carrier-grade NAT), RFC 2544 and unique local IPv6. */
 export function isPrivateAddress(text: string): boolean {
-  const address = parse(text);
-  if (address === undefined) return false;
-  const range = address.range();
+  const range = parse(text)?.range();
   return (
-    range === 'private' ||
-    range === 'carrierGradeNat' ||
-    range === 'uniqueLocal' ||
-    (address.kind() === 'ipv4' && address.match(BENCHMARKING))
+    range === 'private' || range === 'carrierGradeNat' || range === 'uniqueLocal' || isPracticeAddress(text)
   );
 }
 

@@ -7,6 +7,7 @@ export * from './endpoint.js';
 export * from './image.js';
 export * from './limits.js';
 export * from './names.js';
+export * from './ports.js';
 export * from './quorum.js';
 export * from './ranges.js';
 export * from './secret-reference.js';

@@ -53,6 +53,7 @@ describe('service discovery in init', () => {
     expect(withoutId(old.stdout)).toBe(
       withoutId(current.stdout)
         .replace('defaults: 2\n', '')
+        .replace(/^privatePorts: .*\n/m, '')
         .replace('datacenters:', 'hostVariables: true\nconfirmUnverified: true\ncheckSecrets: true\n$&'),
     );
     expect(old.stderr).toMatch(/warning: .*Use --service-discovery/);

@@ -34,7 +34,7 @@ const bare = (change: Partial<ReachableFacts> = {}): Hosts =>
 
 /** The hosts after an apply. */
 function applied(change: Partial<ContainerApiFacts> = {}, text?: string): Hosts {
-  const [current, service] = guardFiles(places, 'docker0');
+  const [current, service] = guardFiles(places, { bridge: 'docker0', api: true });
   const script = { ...current, content: text ?? current.content };
   const files = [script, service, { ...service, path: places.link }].map(({ path, mode, content }) => ({
     path,
@@ -160,7 +160,10 @@ it('updates the guard of a release without removing its rules or restarting an a
   const actions = plan.steps
     .filter((step) => step.host === 'docker01' && changesHost(step))
     .map(({ action }) => action);
-  expect(actions).toMatchObject([guardFiles(places, 'docker0')[0], { kind: 'api-guard', on: true }]);
+  expect(actions).toMatchObject([
+    guardFiles(places, { bridge: 'docker0', api: true })[0],
+    { kind: 'api-guard', on: true },
+  ]);
   expect(english(stepsOf(plan, 'api-guard')[0]?.before ?? '')).toContain('another version of the script');
 });
 

@@ -38,6 +38,23 @@ const outcomes = (...all: InspectedContainer[]): string[] =>
     ].join(', '),
   );
 
+it('checks the host’s own address behind NAT, and tags the WAN address only if the port is published there', () => {
+  const options = { ...OPTIONS, checkAddress: '192.168.0.9', wanAddress: '198.51.100.1' };
+  const on = (HostIp: string) => {
+    const run = {
+      ports: { '80/tcp': [{ HostIp, HostPort: '8080' }] },
+      labels: { SERVICE_CHECK_TCP: 'true' },
+    };
+    return mapContainers([web('a', run)], options)[0]?.services[0];
+  };
+  expect(on('0.0.0.0')).toMatchObject({
+    Address: '10.0.0.1',
+    TaggedAddresses: { wan: { Address: '198.51.100.1', Port: 8080 } },
+    Checks: [{ TCP: '192.168.0.9:8080' }],
+  });
+  expect(on('10.0.0.1')).not.toHaveProperty('TaggedAddresses');
+});
+
 describe('a port on one address', () => {
   const on = (HostIp: string) => outcomes(web('a', { ports: { '80/tcp': [{ HostIp, HostPort: '8080' }] } }));
   it.each(['172.30.0.1', '172.18.0.1', '192.168.122.129', 'fd00:1::1'])(

@@ -82,6 +82,21 @@ it('does not state as fact that a firewall rule is a mistake', () => {
   expect(blocked?.likely).toBe(true);
 });
 
+it('names a private port that does not admit the caller', () => {
+  const { paths, ...rest } = evidenceOf('instances');
+  const privatePorts = [
+    { ports: ['1024-65535'], admitted: ['203.0.113.1'], bridges: [], closesRoutes: true },
+  ];
+  const hosts = paths.hosts.map(({ name, setup }) => ({
+    name,
+    setup: mapReading(setup, (host) => ({ ...host, privatePorts })),
+  }));
+  const { findings } = evaluate({ ...rest, paths: { ...paths, hosts } });
+  expect(english(findings.find(({ code }) => code === 'instance-blocked')?.message ?? '')).toMatch(
+    /port \d+ is private on .*203\.0\.113\.1/,
+  );
+});
+
 it('mutes a blocked instance only while no application is known to need it', () => {
   const { paths, ...rest } = evidenceOf('instances');
   const blocked = (trips: PathsEvidence['trips']) =>

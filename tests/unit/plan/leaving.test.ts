@@ -207,7 +207,12 @@ describe('a server moved to another host', () => {
         host.name === 'docker03' ? { ...host, address: '192.0.2.33', advertise: '192.0.2.33' } : host,
       ),
     };
-    expect(stepsOfKind(planApply(readdressed, deployed(before)), 'leave')).toEqual([]);
+    const plan = planApply(readdressed, deployed(before));
+    const steps = stepsOfKind(plan, 'leave', 'container-remove', 'container-run', 'container-replace');
+    expect(steps.filter(({ host }) => host === 'docker03').map(({ action }) => action)).toMatchObject([
+      { kind: 'leave', address: '192.0.2.3' },
+      { kind: 'container-replace', from: '192.0.2.3' },
+    ]);
   });
 });
 

@@ -32,6 +32,8 @@ const VALUES: Record<Exclude<Key, 'dns' | 'autopilot' | 'installDocker'>, readon
   api: ['loopback', 'exposed', 'containers'],
   firewall: ['open', 'disable', 'leave'],
   networks: [undefined, ['192.0.2.0/24']],
+  privatePorts: [undefined, ['consul'], ['consul', 5432, '6000-6099']],
+  wanServices: [undefined, true],
   data: ['volume', 'anonymous'],
   secure: [undefined, { gossip: true }],
   keptSecurity: [undefined, { anonymousAccess: true }, { servers: { downPolicy: 'deny' } }],
@@ -88,6 +90,23 @@ const REQUIRES: Readonly<Record<string, Written>> = {
   'dns.search': { 'dns.containers': true },
   'installDocker.mirror': { 'installDocker.from': 'docker' },
   snapshotDays: { dailySnapshots: 7 },
+  wanServices: {
+    hosts: [1, 2, 3].map((n) => ({
+      name: `docker0${n}`,
+      address: `192.0.2.${n}`,
+      advertiseWan: `198.51.100.${n}`,
+    })),
+    datacenters: [
+      { name: 'dc1', nodes: [{ name: 'node1', host: 'docker01', role: 'server' }] },
+      {
+        name: 'dc2',
+        nodes: [
+          { name: 'node2', host: 'docker02', role: 'server' },
+          { name: 'node3', host: 'docker03', role: 'client' },
+        ],
+      },
+    ],
+  },
 };
 
 /** Settings that vary in the deployed cluster, besides the one that changes. */

@@ -7,6 +7,7 @@ const LAYOUT = guardLayout('0a1b2c3d-0000-4000-8000-000000000000', '/opt/consul'
 
 /** Keeps the table in a file. It cannot hold a table. */
 const NFT = `case $* in
+  *raftyard_private*) exit 1 ;;
   *list*) cat /run/nft ;;
   '-f -') cat >/run/nft ;;
   delete*) rm /run/nft ;;
@@ -14,6 +15,7 @@ const NFT = `case $* in
 esac`;
 
 const IPTABLES = `case $4:$5 in
+  -S:raftyard_private*) exit 1 ;;
   -S:) cat /run/jump /run/chain; true ;;
   -S:*) [ -e /run/chain ] ;;
   -C:*) [ -e /run/jump ] ;;
@@ -31,7 +33,7 @@ type Stubs = Record<string, string | null>;
 
 function hostWith(shell: Shell, stubs: Stubs = {}, bridge = 'docker0') {
   const host = new StubbedHost(shell);
-  host.write(LAYOUT.script, guardFiles(LAYOUT, bridge)[0].content);
+  host.write(LAYOUT.script, guardFiles(LAYOUT, { bridge, api: true })[0].content);
   host.write('/run/started', '');
   host.stub({ ...BOTH, ...stubs });
   /** Returns the exit code, the changes, and the rules that exist afterwards. */

@@ -13,7 +13,7 @@ export type Shell = (typeof POSIX_SHELLS)[number];
 
 /** None of these reaches a service of the computer that runs the tests. */
 const TOOLS =
-  `awk base64 basename cat chmod chown cmp cp cut date dd df dirname du env find flock grep gzip head id ln ls mkdir mkfifo mktemp mv
+  `awk base64 basename cat chmod chown cksum cmp cp cut date dd df dirname du env find flock grep gzip head id ln ls mkdir mkfifo mktemp mv
 od readlink rm rmdir sed seq setsid sha256sum sleep sort stat tail tar tee timeout touch tr true uniq wc xargs`.split(
     /\s+/,
   );

@@ -37,7 +37,7 @@ describe('the layout of an edited document', () => {
     for (const datacenter of [0, 0, 1]) text = addNode(text, { datacenter, role: 'server' }).text;
     text = setField(text, ['datacenters', 0, 'nodes', 0, 'services'], [{ name: 'web', tags: ['v1'] }]);
     expect(text).toContain('    nodes:\n      - name: node1\n        host: a\n');
-    expect(text).not.toMatch(/[[{]/);
+    expect(text.replace(/^privatePorts: .*/m, '')).not.toMatch(/[[{]/);
   });
 
   it('opens an empty mapping, and keeps the comment of an empty list with it', () => {

@@ -1,10 +1,11 @@
-/** The container API in preflight, apply, status and restore. */
+/** The container API and the private ports in preflight, apply, status and restore. */
 
 import { guardPaths } from '../../../shared/capabilities/container-api/desired/guard.js';
 import { fileAt } from '../../../shared/plan/host/files.js';
 import type { MainPart } from '../contract.js';
 import { containerApiFacts } from './preflight.js';
 import { checkApiAnswer, setApiGuard } from './steps.js';
+import { tryPrivatePorts } from './trial.js';
 
 export const containerApiMain = {
   inspectedFiles: guardPaths,
@@ -19,6 +20,7 @@ export const containerApiMain = {
   steps: {
     'api-guard': setApiGuard,
     'api-check': checkApiAnswer,
+    'private-trial': tryPrivatePorts,
   },
   aroundRestart: null,
   afterApply: null,

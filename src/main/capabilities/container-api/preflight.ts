@@ -1,4 +1,4 @@
-/** Reads what `api: containers` depends on: Docker's default bridge, its zone in firewalld, and the guard. */
+/** Reads what `api: containers` and `privatePorts` depend on: Docker's default bridge, its zone in firewalld, and the guard. */
 
 import {
   guardFunctions,
@@ -14,18 +14,19 @@ import {
   isTrusted,
   withAddress,
 } from '../../engine/preflight/bridge.js';
-import { sections } from '../../host/script-sections.js';
+import { LINES_FUNCTION, sections } from '../../host/script-sections.js';
 import type { CapabilityFacts, InspectedHost } from '../contract.js';
+import { PRIVATE_SCRIPT, privatePortFacts } from './private-facts.js';
 
 /**
- * Read-only, run as root if possible, after the guard's functions. $1: the active firewall; $2: the guard's service.
+ * Read-only, run as root if possible, after the guard's functions. $1: the active firewall; $2: the guard's service; $3: its script.
  * nftables.service flushes every table. The other firewalls flush only iptables, and ufw only its own chains.
  */
 const SCRIPT = `LC_ALL=C; export LC_ALL
 ${SEARCH_PATH}
 have() { command -v "$1" >/dev/null 2>&1; }
 ${BUS_FUNCTIONS}${BRIDGE_ZONE_FUNCTIONS}
-if guard_is_set; then echo guard=set
+if api_is_set; then echo guard=set
 elif [ "$(id -u)" = 0 ] && ! nft list tables >/dev/null 2>&1 && ! iptables -w -t mangle -S INPUT >/dev/null 2>&1; then
   echo guard=impossible
 fi
@@ -38,30 +39,30 @@ if [ "$(id -u)" = 0 ] && flushes "$1"; then
   if can_hold; then echo reload=held; else echo reload=lost; fi
 fi
 [ "$1" != firewalld ] || bridge_over_bus "$bridge" || bridge_over_programs "$bridge"
-exit 0
+${LINES_FUNCTION}${PRIVATE_SCRIPT}exit 0
 `;
 
-/** Returns the facts of `api: containers`, if the document has it or the host has files of the guard. */
-export async function containerApiFacts({
-  connection,
-  topology,
-  facts,
-  options,
-}: InspectedHost): Promise<CapabilityFacts> {
-  const { api, id, workdir } = topology;
+/** Returns the facts of the guard, if the document needs it or the host has files of it. */
+export async function containerApiFacts(inspection: InspectedHost): Promise<CapabilityFacts> {
+  const { connection, topology, facts, engine, options } = inspection;
+  const { api, privatePorts, id, workdir } = topology;
   const paths = guardPaths(id, workdir);
-  const wanted = api === 'containers' || facts.workdir.files.some(({ path }) => paths.includes(path));
-  if (!wanted || facts.docker === undefined) return {};
-  const docker = await connection.docker();
-  const name = defaultBridge(await docker.listNetworks({ filters: { driver: ['bridge'] } }));
+  const hasFiles = facts.workdir.files.some(({ path }) => paths.includes(path));
+  const isWanted = engine !== undefined && (api === 'containers' || privatePorts !== undefined);
+  if (!isWanted && !hasFiles) return {};
+  const networks = (await engine?.networks())?.filter(({ Driver }) => Driver === 'bridge') ?? [];
+  const name = defaultBridge(networks);
   const places = guardLayout(id, workdir);
   const { kind, active } = facts.firewall;
   const { stdout } = await connection.script(
-    guardFunctions(places.name, name ?? DEFAULT_BRIDGE) + SCRIPT,
-    [active ? kind : 'none', places.unit],
+    guardFunctions(places.name, { bridge: name ?? DEFAULT_BRIDGE, api: true }) + SCRIPT,
+    [active ? kind : 'none', places.unit, places.script],
     { ...options, root: 'if-possible' },
   );
   const all = sections(stdout);
+  const ofPrivate = await privatePortFacts(inspection, all, networks);
+  // A removal must know the private ports even while Docker is down.
+  if (engine === undefined && ofPrivate === undefined) return {};
   const guard = all.get('guard')?.[0];
   const atReload = all.get('reload')?.[0];
   return {
@@ -71,6 +72,7 @@ export async function containerApiFacts({
       guard: guard === 'set' || guard === 'impossible' ? guard : 'missing',
       watched: all.has('watched'),
       ...(atReload === 'held' || atReload === 'lost' ? { atReload } : {}),
+      ...(ofPrivate && { private: ofPrivate }),
     },
   };
 }

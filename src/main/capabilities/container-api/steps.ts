@@ -1,4 +1,4 @@
-/** Step handlers of `api: containers`. */
+/** Step handlers of the guard. */
 
 import { guardFunctions } from '../../../shared/capabilities/container-api/desired/guard.js';
 import { DEFAULT_BRIDGE } from '../../../shared/desired/index.js';
@@ -16,7 +16,7 @@ const PAUSE_MS = 250;
 
 /** Does what the guard's script does with `--remove`, also if that file is gone. The bridge does not matter for that. */
 const removal = (guard: string): string =>
-  `${SEARCH_PATH}\n${guardFunctions(guard, DEFAULT_BRIDGE)}guard_remove`;
+  `${SEARCH_PATH}\n${guardFunctions(guard, { bridge: DEFAULT_BRIDGE, api: false })}api_remove && private_remove`;
 
 /** Sets the guard's rules and enables its service, or disables the service and removes the rules. @throws RaftyardError command-failed */
 export async function setApiGuard(
@@ -34,10 +34,10 @@ export async function setApiGuard(
   if (set.code !== 0)
     throw new RaftyardError(
       'command-failed',
-      msg`cannot set the drop rule for the API: ${set.stderr.trim().slice(0, 400) || msg`exit code ${set.code}`}`,
+      msg`cannot set the rules that keep other machines out: ${set.stderr.trim().slice(0, 400) || msg`exit code ${set.code}`}`,
       {
         host: connection.host.name,
-        hint: msg`Check that nft or iptables works on the host, or use api: loopback.`,
+        hint: msg`Check that nft or iptables works on the host, or use api: loopback without privatePorts.`,
       },
     );
   if (unit === undefined) return 'done';

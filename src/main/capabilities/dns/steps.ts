@@ -267,7 +267,11 @@ export async function checkDnsAnswer(
   const { connection, signal } = context;
   const ask = async (): Promise<{ readonly result: StepResult } | { readonly reason: Text }> => {
     try {
-      const { status, answers } = await askDns(connection, { address, port }, name, 'A', signal);
+      const query = (type: 'A' | 'AAAA') => askDns(connection, { address, port }, name, type, signal);
+      const first = await query('A');
+      // The servers may have IPv6 addresses.
+      const { status, answers } =
+        first.status === 'NOERROR' && first.answers.length === 0 ? await query('AAAA') : first;
       if (status === 'NOERROR' && answers.length > 0) return { result: 'done' };
       return {
         reason: answers.length === 0 ? msg`${status} without an address` : msg`${status} with addresses`,

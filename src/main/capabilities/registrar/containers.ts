@@ -14,7 +14,10 @@ import {
 } from '../../../shared/capabilities/registrar/labels/swarm.js';
 import type { InspectedContainer } from '../../../shared/capabilities/registrar/labels/types.js';
 import { ignoredVariables } from '../../../shared/capabilities/registrar/labels/variables.js';
-import type { HostContainers } from '../../../shared/capabilities/registrar/live/containers.js';
+import type {
+  HostContainers,
+  ListedContainer,
+} from '../../../shared/capabilities/registrar/live/containers.js';
 import { OWN_LABELS } from '../../../shared/desired/own-containers.js';
 import { toEnvelope } from '../../../shared/errors.js';
 import { visibleIn } from '../../../shared/reading.js';
@@ -31,6 +34,8 @@ import type { HostConnection } from '../../host/types.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
 import { inTime, stopIfAborted } from '../../lib/wait.js';
 import { eachContainer } from '../../probes/container/each-container.js';
+import { readReach } from '../../probes/reach.js';
+import { scriptRunner } from '../../probes/unprompted.js';
 import { crashOf, type Run } from './crashes.js';
 import { lastStatus, registrarHealth } from './health.js';
 import { readInterfaces } from './interfaces.js';
@@ -142,6 +147,28 @@ async function agentView(
   return { instances, checks: checks.map(toCheck), catalog: visibleIn(catalog) ?? [], unread };
 }
 
+/** Adds to each service who can reach it. A failed read makes that unknown. */
+async function withReach(
+  connection: HostConnection,
+  containers: readonly ListedContainer[],
+): Promise<readonly ListedContainer[]> {
+  const services = containers.flatMap((one) => one.services);
+  if (services.length === 0) return containers;
+  const read = async () =>
+    await readReach(connection, scriptRunner(connection), await containersOn(connection), services);
+  const found = visibleIn(await attempt(read()));
+  const reaches = new Map(
+    services.map((service, index) => [
+      service,
+      found === undefined ? { reach: 'unknown' as const } : found[index],
+    ]),
+  );
+  return containers.map((one) => ({
+    ...one,
+    services: one.services.map((service) => ({ ...service, ...reaches.get(service) })),
+  }));
+}
+
 async function onHost(
   topology: Topology,
   node: Node,
@@ -163,14 +190,15 @@ async function onHost(
         : health.problem;
   const status = health && (health.status ?? (await lastStatus(topology, connection)));
   const declared = (node.services ?? []).map(({ id }) => id);
+  const containers = mapped
+    .filter(isWanted)
+    .map((one) => ({ ...one, ...defined({ crash: health && one.run && crashOf(one, one.run, status) }) }))
+    .map((one) => listed(one, agent, health === undefined ? 'off' : health.status))
+    .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   return {
     registrar: health?.state ?? 'off',
     ...(problem === undefined ? {} : { problem }),
-    containers: mapped
-      .filter(isWanted)
-      .map((one) => ({ ...one, ...defined({ crash: health && one.run && crashOf(one, one.run, status) }) }))
-      .map((one) => listed(one, agent, health === undefined ? 'off' : health.status))
-      .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true })),
+    containers: await withReach(connection, containers),
     stale: (agent === undefined ? [] : staleInstances(mapped, agent, declared)).map((one) => ({
       ...one,
       address: one.address || connection.host.advertise,

@@ -17,6 +17,8 @@ export interface NodeLocation {
   readonly host: string;
   /** Address at which other agents reach it, in Consul's notation. */
   readonly address: string;
+  /** The address that a server had when the run began, if the run changes it. */
+  readonly formerAddress?: string | undefined;
   readonly container: string;
   readonly role: 'server' | 'client';
 }

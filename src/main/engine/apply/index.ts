@@ -13,9 +13,11 @@ import { progressAfter } from '../../../shared/run/history.js';
 import { withSavedSnapshots } from '../../../shared/run/snapshots.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import { defined } from '../../../shared/values/defined.js';
 import { withHosts } from '../../host/with-host.js';
 import { allInOrder } from '../../lib/concurrent.js';
 import { RevocationList } from '../acl/revoked.js';
+import type { NodeLocation } from '../agents/servers.js';
 import { nodeLocations } from '../agents/servers.js';
 import { MAIN_PARTS } from '../capabilities.js';
 import type { Baseline } from '../lineage/check.js';
@@ -49,6 +51,19 @@ const hostsWithServers = ({ facts }: Baseline): string[] =>
   Object.values(facts).flatMap((found) =>
     found.reachable && found.containers.some(runsServer) ? found.host : [],
   );
+
+/** Returns the document's nodes. A server that gets another address is also known by its former one, until its turn. */
+function placesOf(topology: Topology, { steps }: Plan): readonly NodeLocation[] {
+  const former = new Map(
+    steps.flatMap(({ node, action }) =>
+      action.kind === 'container-replace' ? [[node, action.from] as const] : [],
+    ),
+  );
+  return nodeLocations(topology).map((place) => ({
+    ...place,
+    ...defined({ formerAddress: former.get(place.name) }),
+  }));
+}
 
 /** Returns the state that the steps of a run share. */
 function initialState(topology: Topology, plan: Plan, applications: ApplicationRun): ApplyClock {
@@ -107,7 +122,7 @@ export async function applyPlan(
   const signal = context.signal ?? new AbortController().signal;
   const cutOff = abortAfterGrace(signal);
   const emit = eventWriter(history.journal, context);
-  const places = nodeLocations(topology);
+  const places = placesOf(topology, plan);
   const nodes = new Map(places.map((place) => [place.name, place]));
   const applications = new ApplicationRun(options.shown ?? plan, options.continuePast);
   const clock = initialState(topology, plan, applications);
@@ -229,7 +244,7 @@ export async function applyPlan(
     const more = [
       ...(clock.notes ?? []),
       ...plan.issues.flatMap(({ code, host = '', message, hint = '' }) =>
-        code === 'engine-restart-deferred' || code === 'resolver-kept'
+        ['engine-restart-deferred', 'resolver-kept', 'private-kept'].includes(code)
           ? [msg`${host}: ${msg`${message}. ${hint}`}`]
           : [],
       ),

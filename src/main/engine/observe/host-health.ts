@@ -20,7 +20,8 @@ import { LINES_FUNCTION, type Sections, sections } from '../../host/script-secti
 import type { HostConnection } from '../../host/types.js';
 import { CLOCK_SCRIPT, clockOffset } from '../../probes/clock.js';
 import { DISKS_SCRIPT, disksOf, dockerDiskScript, dockerFreeBytes } from '../../probes/disks.js';
-import { LISTENERS_SCRIPT, parseListeners } from '../../probes/network.js';
+import { ADDRESSES_SCRIPT, LISTENERS_SCRIPT, parseAddresses, parseListeners } from '../../probes/network.js';
+import { hasPublicAddress } from '../../probes/reach.js';
 import { newestArchive, parseSnapshotFolder, snapshotFolderScript } from '../../probes/snapshot-folder.js';
 import { directoryOf } from '../state/adoption-record.js';
 import { type Identity, PRINT_STATE, parseStateFile } from '../state/state-file.js';
@@ -28,8 +29,8 @@ import { parseWork, printWork, readWork } from '../state/work-files.js';
 import { isInDocker } from './containers.js';
 
 /**
- * Prints the clock, the disks, the state file if the user may read it, the result and time of the last daily snapshot, and the listening
- * sockets. Arguments: the state file, the snapshot unit, the snapshot directory, those of {@link DISKS_SCRIPT}, and the directory of the
+ * Prints the clock, the disks, the state file if the user may read it, the result and time of the last daily snapshot, the listening
+ * sockets and the addresses. Arguments: the state file, the snapshot unit, the snapshot directory, those of {@link DISKS_SCRIPT}, and the directory of the
  * adoption record.
  */
 const SCRIPT = `${CLOCK_SCRIPT}${SEARCH_PATH}
@@ -41,6 +42,7 @@ result=$(systemctl show -p Result "$2.service" 2>/dev/null | sed -n 's/^Result=/
 # Only root can read the folder; the timer's script gives it the time of the newest archive.
 [ -r "$3" ] || stat -c 'snapshot-folder=%Y' -- "$3" 2>/dev/null
 ${snapshotFolderScript('"$3"')}(${LISTENERS_SCRIPT})
+${ADDRESSES_SCRIPT}
 shift 3
 ${DISKS_SCRIPT}[ ! -d "$4" ] || echo adopted=yes
 `;
@@ -159,6 +161,7 @@ export async function readHostHealth(
   const record = { state, runs, lineage: identity.lineage };
   return {
     open,
+    ...(hasPublicAddress(parseAddresses(all)) && { isPublic: true }),
     ...(all.has('adopted') && { adopted: true }),
     ...(state?.clusterId === id && state.adopting && { adopting: true }),
     ...(all.has('work') && { work: parseWork(all).map(summaryOf) }),

@@ -46,6 +46,7 @@ import { readHostHealth, readWorkAlone } from './host-health.js';
 import type { Source } from './observer.js';
 import { readIgnoredChanges } from './old-files.js';
 import { readBlockedServices } from './own-host.js';
+import { readPublicServices } from './public-services.js';
 import { recordRevision } from './revision.js';
 import { aliveIn, type Round } from './round.js';
 import { readServerData } from './server-data.js';
@@ -255,7 +256,12 @@ async function surveyHost(
           if (topology.secure.tls) prepareTokenChecks(connection, topology, await secrets(), TOKENS_AT_ONCE);
         }),
     ]);
-  const data = visit && (await readServerData(round, visit, visibleIn(health)));
+  const mayBeOpen =
+    visibleIn(health)?.isPublic && host.unmanaged === undefined && !observer.options.skipsLabeled;
+  const [data, publicServices] = await Promise.all([
+    visit && readServerData(round, visit, visibleIn(health)),
+    visit && mayBeOpen && readPublicServices(round, visit.place),
+  ]);
   return {
     host: host.name,
     savesDaily,
@@ -277,6 +283,7 @@ async function surveyHost(
     ...checks,
     ...(containerDns && { containerDns }),
     ...(blocked && { blocked }),
+    ...(publicServices && { publicServices }),
   };
 }
 

@@ -9,7 +9,7 @@ import { LINES_FUNCTION, sections } from '../../host/script-sections.js';
 import type { ClusterOperations } from '../../operations/cluster.js';
 import { ADDRESSES_SCRIPT, parseAddresses } from '../../probes/network.js';
 
-const HOSTS_AT_ONCE = 16;
+export const HOSTS_AT_ONCE = 16;
 const SCRIPT = `PATH=$PATH:/usr/sbin:/sbin
 ${LINES_FUNCTION}${ADDRESSES_SCRIPT}`;
 

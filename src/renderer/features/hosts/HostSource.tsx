@@ -1,8 +1,8 @@
-import { Tabs } from '@mantine/core';
+import { Switch, Tabs } from '@mantine/core';
 import { PlugZap } from 'lucide-react';
 import { type ReactNode, useCallback, useEffect, useMemo, useRef, useState } from 'react';
 import { decodeText } from '../../../shared/features/inventory/index.js';
-import { msg, plural } from '../../../shared/text/index.js';
+import { firstOf, msg, plural } from '../../../shared/text/index.js';
 import type { DraftHost } from '../../../shared/topology/index.js';
 import { MAX_TEXT } from '../../../shared/values/index.js';
 import { notify, notifyError } from '../../commands/notify.js';
@@ -20,6 +20,7 @@ import { SshConfigList } from './SshConfigList.js';
 import { useAdvertise } from './useAdvertise.js';
 import { useDroppedFile } from './useDroppedFile.js';
 import { testKey, useHostTests } from './useHostTests.js';
+import { usePrivateNetwork } from './usePrivateNetwork.js';
 
 const SOURCES = { paste: msg`Paste a list`, 'ssh-config': msg`From SSH config`, form: msg`Manually` };
 export type SourceName = keyof typeof SOURCES;
@@ -45,6 +46,8 @@ interface HostSourceProps {
   readonly inherited?: Login;
   /** Renders what becomes of a host, after its login. */
   readonly noteOf?: (host: EnteredHost) => ReactNode;
+  /** The hosts are all that a new cluster has, so they can advertise the addresses of a private network. */
+  readonly offersNetwork?: true;
   onChange(entered: Entered): void;
 }
 
@@ -64,7 +67,8 @@ export function HostSource(props: HostSourceProps) {
   const valid = !wrong.user && !wrong.port;
   const shared = useMemo(() => ({ ...inherited, ...login }), [inherited, login]);
   const advertised = useAdvertise(entered, shared, states);
-  const { hosts } = advertised;
+  const network = usePrivateNetwork(advertised.hosts, shared, states, props.offersNetwork === true);
+  const { hosts } = network;
   useEffect(() => onChange({ hosts, shared: login, valid }), [hosts, login, valid, onChange]);
   const load = useCallback((file: File): void => {
     if (file.size > MAX_TEXT) notify(msg`${file.name} is too large for a list of hosts.`);
@@ -148,6 +152,16 @@ export function HostSource(props: HostSourceProps) {
         </div>
         <HostRows hosts={complete} tests={states} advertised={advertised} noteOf={noteOf} focusOf={focusOf} />
       </div>
+      {network.addresses !== undefined && (
+        <Switch
+          mt="sm"
+          label={say(msg`Use the private network`)}
+          description={say(msg`The hosts also reach each other at ${firstOf(network.addresses, 5)}.`)}
+          checked={network.isUsed}
+          onChange={(event) => network.use(event.currentTarget.checked)}
+          data-testid="private-network"
+        />
+      )}
     </div>
   );
 }

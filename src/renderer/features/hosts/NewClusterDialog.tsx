@@ -94,7 +94,7 @@ export function NewClusterDialog() {
               />
               <VersionField value={version} onChange={setVersion} />
             </div>
-            <HostSource onChange={setEntered} noteOf={roleOf} />
+            <HostSource onChange={setEntered} noteOf={roleOf} offersNetwork />
             <div className={styles.pair}>
               <SecureSwitch secure={secure} onChange={setSecure} />
               <DiscoverySwitch obstacle={obstacle} discovery={discovery} onChange={setWantsDiscovery} />

@@ -1,7 +1,7 @@
 import { Button, Checkbox } from '@mantine/core';
 import { useDebouncedValue, useDocumentVisibility } from '@mantine/hooks';
 import { RefreshCw, TriangleAlert } from 'lucide-react';
-import { useState } from 'react';
+import { Fragment, useState } from 'react';
 import {
   failuresFirst,
   type HostContainers,
@@ -32,6 +32,7 @@ import { SearchInput } from '../../ui/SearchInput.js';
 import { withCode } from '../../ui/with-code.js';
 import { ContainerLabels } from './ContainerLabels.js';
 import styles from './containers.module.css';
+import { ServiceReach } from './ServiceReach.js';
 
 /** Each refresh inspects every container on every host. */
 const AGAIN_MS = 10_000;
@@ -236,12 +237,15 @@ function ContainerRow({ container }: { readonly container: ListedContainer }) {
       <td className="mono muted">{image}</td>
       <td>
         {services.map((service) => (
-          <div key={service.id} className={styles.state} data-status={shownStatus(service)}>
-            <Dot tone={STATUS[shownStatus(service)][0]} size={7} />
-            <strong>{service.name}</strong>
-            <span className="mono">{endpoint(service.address, service.port)}</span>
-            <span className={`muted ${styles.end}`}>{say(STATUS[shownStatus(service)][1])}</span>
-          </div>
+          <Fragment key={service.id}>
+            <div className={styles.state} data-status={shownStatus(service)}>
+              <Dot tone={STATUS[shownStatus(service)][0]} size={7} />
+              <strong>{service.name}</strong>
+              <span className="mono">{endpoint(service.address, service.port)}</span>
+              <span className={`muted ${styles.end}`}>{say(STATUS[shownStatus(service)][1])}</span>
+            </div>
+            <ServiceReach service={service} />
+          </Fragment>
         ))}
         {reason !== undefined && (
           <div className={refused || crash ? 'bad' : 'muted'}>{withCode(say(reason))}</div>

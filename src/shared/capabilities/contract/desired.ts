@@ -32,7 +32,11 @@ export interface OverlappingTokens {
 
 export interface DesiredPart {
   /** Returns its files and settings on a node's host. */
-  readonly onNode: ((placement: Placement) => Pick<DesiredNode, 'containerApi' | 'dns' | 'snapshots'>) | null;
+  readonly onNode:
+    | ((
+        placement: Placement,
+      ) => Pick<DesiredNode, 'containerApi' | 'privatePorts' | 'localAddress' | 'dns' | 'snapshots'>)
+    | null;
   /** Returns the addresses on which it needs the agent to listen. */
   readonly listeners: ((placement: Placement) => AgentListeners) | null;
   /** Returns the image of its containers, if the document needs one. */

@@ -4,6 +4,7 @@ import type { DiscoveredSettings } from '../../desired/discovered.js';
 import type { AclToken, DesiredNode } from '../../desired/types.js';
 import type { Lane, PlanBuilder } from '../../plan/builder.js';
 import type { Subject } from '../../plan/checks/types.js';
+import type { Membership } from '../../plan/cluster/former-nodes.js';
 import type { Draft } from '../../plan/draft.js';
 import type { Facts, ReachableFacts } from '../../plan/facts.js';
 import type { CapabilityState } from '../../plan/host/steps.js';
@@ -22,6 +23,9 @@ export interface OnHost {
 export interface PlannedHost extends OnHost {
   /** Its container was not created by Raftyard, and stays as it is. */
   readonly adopted: boolean;
+  /** The facts of all hosts. */
+  readonly all: Facts;
+  readonly membership: Membership;
 }
 
 /** A capability's share of preparing a host. */
@@ -83,6 +87,8 @@ export interface PlanPart {
   readonly hostState: ((host: OnHost, moment: 'before' | 'after') => CapabilityState) | null;
   /** Compares a host with the desired state. */
   readonly prepareHost: ((host: PlannedHost, conditions: HostConditions) => HostChanges) | null;
+  /** Adds its steps that let new addresses reach the existing agents, and returns all such steps. No agent starts or stops before them. */
+  readonly admitAddresses: ((builder: PlanBuilder, draft: Draft) => readonly string[]) | null;
   /** Adds its steps that follow the preparation of the hosts, and returns those that must succeed before an agent is stopped. */
   readonly beforeAgents: ((builder: PlanBuilder, draft: Draft) => readonly string[]) | null;
   /** Adds its steps at its position in `APPLY`, including removal if the document turns it off. `tokens` is null without a leader. */

@@ -41,6 +41,10 @@ export const CLUSTER_RISKS = {
     msg`The API of Consul or Docker listens on a non-loopback address`,
     msg`Restrict access to that port.`,
   ),
+  'service-public': entry(
+    msg`A service is open on a public address`,
+    msg`Add its port to privatePorts, and apply the document. Mute this risk for a service that should be public.`,
+  ),
   'quorum-at-risk': entry(msg`The cluster has no fault tolerance`, msg`Run three or five healthy servers.`),
   'certificate-ends': entry(msg`A certificate expires soon`, msg`Renew it.`),
   'certificate-not-loaded': entry(

@@ -2,6 +2,7 @@
 
 import { instanceLabel } from '../../live/instance-label.js';
 import type { PathHop } from '../../live/lookup-path.js';
+import { privatePortText, rulesAgainst } from '../../probes/reach.js';
 import { withRestartWarning } from '../../text/docker-restart.js';
 import { type Message, msg } from '../../text/index.js';
 import {
@@ -96,10 +97,65 @@ export function listeningElsewhere(net: Network, node: string, to: Place): Messa
     : msg`the application listens only on ${places}`;
 }
 
+/** Returns why a private port does not admit a caller; undefined if the port is not private, or nothing points to its rules. */
+function keptPrivate(net: Network, from: Space, home: HostSetup, to: Place): Problem | undefined {
+  const rules = rulesAgainst(home.privatePorts, to.port, []);
+  if (rules === undefined) return undefined;
+  const message = privatePortText(home.name, to.port, rules);
+  const hostReaches = from.space !== undefined && net.try({ host: from.host }, to)?.result === 'open';
+  if (hostReaches && containerOf(from)?.isCutOff && from.host !== home)
+    return problemAt(home, 'instance-blocked', message, {
+      next: msg`The container has an address of its own. Move it to a bridge network, or add that address to networks.`,
+    });
+  const next = msg`If ${from.host.name} should reach it, give that host a node in the document, and apply it. That also admits new addresses and bridges.`;
+  if (from.host !== home && rulesAgainst([rules], to.port, from.host.addresses) !== undefined)
+    return problemAt(home, 'instance-blocked', message, { next });
+  return undefined;
+}
+
+/** Returns the problem of an instance whose address is meant for its own datacenter, although its host has one for the others. */
+function withoutWanAddress(net: Network, from: Space, home: HostSetup, to: Place): Problem | undefined {
+  const [here, there] = [from.host, home].map((host) => net.agentsOn(host)[0]?.datacenter);
+  const { wanAddress } = home;
+  if (wanAddress === undefined || here === undefined || here === there || sameAddress(wanAddress, to.address))
+    return undefined;
+  if (net.try({ host: from.host }, to)?.result === 'open' || net.try({ host: home }, to)?.result !== 'open')
+    return undefined;
+  return problemAt(
+    home,
+    'instance-unroutable',
+    msg`it is registered only as ${placeText(to)}, which ${here} cannot reach, and not with the WAN address ${wanAddress} of ${home.name}`,
+    {
+      next: net.evidence.hasWanServices
+        ? msg`Publish its port on ${wanAddress} too, and check that the document is applied.`
+        : msg`Set wanServices: true in the document, and apply it. The port must be published on ${wanAddress}.`,
+    },
+  );
+}
+
+function withoutIpv6(from: Space, to: Place): Problem | undefined {
+  const addresses = containerOf(from)?.addresses;
+  if (ipFamily(to.address) !== 6 || addresses === undefined || addresses.some((one) => ipFamily(one) === 6))
+    return undefined;
+  return problemAt(
+    from.host,
+    'instance-unroutable',
+    msg`${placeText(to)} is an IPv6 address, but the container has none`,
+    {
+      next: msg`Give the hosts IPv4 advertise addresses, or enable IPv6 in Docker and its networks.`,
+    },
+  );
+}
+
 function failure(net: Network, from: Space, instance: Instance, to: Place, { result }: Outcome): Problem {
   const home = homeOf(net, instance) ?? from.host;
   const at = placeText(to);
   const end = net.destination({ host: home }, to, 'tcp');
+  const ofAddress =
+    withoutIpv6(from, to) ??
+    withoutWanAddress(net, from, home, to) ??
+    (result === 'silent' ? keptPrivate(net, from, home, to) : undefined);
+  if (ofAddress !== undefined) return ofAddress;
   const isElsewhere = from.space !== undefined && end?.host !== from.host;
   if (isElsewhere && net.try({ host: from.host }, to)?.result === 'open')
     return problemAt(
@@ -169,6 +225,12 @@ function failure(net: Network, from: Space, instance: Instance, to: Place, { res
     sockets.every(({ address }) => address === '::')
   )
     return closed(end, to, instance);
+  const privately = local?.result === 'open' ? rulesAgainst(host.privatePorts, to.port, []) : undefined;
+  if (privately !== undefined)
+    return problemAt(host, 'instance-blocked', privatePortText(host.name, to.port, privately), {
+      likely: true,
+      next: msg`Apply the document, which admits new addresses and Docker bridges. If it has no changes, check the firewalls and the route.`,
+    });
   return problemAt(
     host,
     'instance-blocked',

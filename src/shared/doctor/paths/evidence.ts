@@ -1,6 +1,8 @@
 /** The evidence about the paths from applications to services: how hosts resolve names, and what trying them showed. */
+
 import { z } from 'zod';
 import { flag, line, list, name, names, number, reading, time } from '../../live/fields.js';
+import { privatePorts } from '../../live/inspection.js';
 
 const MANY = 100_000;
 /** The most instances that are kept of a name, the healthy ones first. */
@@ -74,6 +76,8 @@ const redirect = z.object({
 const host = z.object({
   name,
   addresses: names,
+  /** Its `advertiseWan` in the document. */
+  wanAddress: name.exactOptional(),
   /** The networks of Docker's bridges. */
   bridges: names,
   resolver,
@@ -84,6 +88,7 @@ const host = z.object({
   redirects: list(redirect, MANY),
   /** The iptables rules that drop or reject. */
   denials: list(z.object({ text: line }), MANY),
+  privatePorts: privatePorts.exactOptional(),
   /** The name servers that Docker gives to new containers; empty if it takes the host's. */
   dockerDns: names,
   containers: list(container, MANY),
@@ -186,6 +191,8 @@ export const pathsEvidence = z.object({
   forAllContainers: flag.exactOptional(),
   /** The document runs a resolver on each node's host. */
   hasResolver: flag.exactOptional(),
+  /** The document gives other datacenters the WAN addresses of services. */
+  hasWanServices: flag.exactOptional(),
   hosts: list(z.object({ name, setup: reading(host) }), MANY),
   agents: list(agent, MANY),
   /** The number of services that each datacenter has. */

@@ -1,4 +1,5 @@
 /** Opens Consul's ports in the firewall of the host that probably blocks them, for the cluster's addresses only. */
+import { rulesAgainst } from '../../probes/reach.js';
 import { type FirewallRule, firewallRules, openCommands } from '../../shell/firewall.js';
 import { insertShown } from '../../shell/packet-filter.js';
 import { english, msg } from '../../text/index.js';
@@ -47,9 +48,16 @@ function incoming(
   return [saved('ufw show added'), ...written.map((rule) => line('ufw', 'prepend', ...rule.split(' ')))];
 }
 
+/** Returns whether private ports keep a sender out. No rule of a firewall overrides them. */
+const isKeptPrivate = (site: Site, rules: readonly FirewallRule[]): boolean =>
+  (site.finding.links ?? []).some(({ from, to }) => {
+    const [sender, receiver] = [from, to].map((node) => site.hostFacts(site.agent(node)?.host ?? ''));
+    return sender && rules.some(({ port }) => rulesAgainst(receiver?.privatePorts, port, sender.addresses));
+  });
+
 export const openPorts: Repairer = (site) => {
   const [rules, { links = [] }] = [rulesOf(site), site.finding];
-  if (rules.length === 0 || site.faulty.length === 0) return undefined;
+  if (rules.length === 0 || site.faulty.length === 0 || isKeptPrivate(site, rules)) return undefined;
   const title = msg`Open ${site.targets} on ${site.faulty.map(({ host }) => host)}`;
   const [bridged] = site.faulty.filter(({ runtime }) => runtime.containerAddress !== undefined);
   const unpublished = site.targets.filter((port) => !bridged?.runtime.published?.includes(port));

@@ -1,7 +1,9 @@
 /** Blocked ports, and agents that have not joined. */
+
 import { groupBy } from '../../group-by.js';
 import { failureOf } from '../../live/evidence.js';
 import type { PortTest } from '../../live/inspection.js';
+import { privatePortText, rulesAgainst } from '../../probes/reach.js';
 import { visibleIn } from '../../reading.js';
 import { type Message, msg } from '../../text/index.js';
 import {
@@ -76,7 +78,9 @@ function blamedInLan(c: Case) {
       const [from, to] = [agentOf(test.from), agentOf(test.to)];
       const outward = from && to && ruleAgainst(test, from, to);
       const rule = outward ?? (from && to && ruleAgainst(test, to, from));
-      return { ...test, rule, owner: rule && (outward ? test.from : test.to) };
+      const keptBy =
+        from?.machine && rulesAgainst(to?.machine?.privatePorts, test.port, from.machine.addresses);
+      return { ...test, rule, keptBy, owner: (rule ?? keptBy) && (outward ? test.from : test.to) };
     });
   const owners = new Set(tests.flatMap(({ owner }) => owner || []));
   // A rule also stops the answers to the tests in the other direction.
@@ -101,6 +105,7 @@ const blockedInLan: CauseRule = (c) =>
     const others = [...new Set(links.map(({ from, to }) => (to === node ? from : to)))];
     const { firewall } = agent.machine ?? {};
     const ports = portsOf(links);
+    const kept = incoming.find(({ keptBy }) => keptBy !== undefined);
     // Both ends of a blocked link can have the symptoms.
     const ofOthers = ofNodes(c, agent.datacenter, others);
     const ofOwn = ofAgents(c, [agent]);
@@ -111,6 +116,9 @@ const blockedInLan: CauseRule = (c) =>
           ? msg`${others} cannot reach ${node} on ${ports}`
           : msg`${node} cannot reach ${others} on ${ports}`,
       links: linksOf(links),
+      ...(kept && {
+        next: msg`Give ${others} the right advertise address in the document, and apply it. For an agent that is not in the document, add its address to networks.`,
+      }),
       // Whatever blocks gossip over TCP is likely to block UDP too, which an old agent cannot be tested for.
       targets: portsOf([
         ...links,
@@ -123,6 +131,7 @@ const blockedInLan: CauseRule = (c) =>
         ...[...new Set(links.flatMap(({ rule }) => rule ?? []))]
           .slice(0, SHOWN)
           .map((rule) => saw(agent, `iptables ${rule}`)),
+        ...(kept?.keptBy ? [saw(agent, privatePortText(agent.host, kept.port, kept.keptBy))] : []),
         ...(firewall && incoming.length > 0 ? [saw(agent, msg`${firewall} is active`)] : []),
       ],
       explains: (problem) =>

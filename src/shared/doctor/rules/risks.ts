@@ -2,6 +2,7 @@
 
 import { groupBy } from '../../group-by.js';
 import type { AgentSettings } from '../../live/inspection.js';
+import { publicFindings } from '../../live/rules/public-services.js';
 import { expiresSoon } from '../../probes/certificate.js';
 import { visibleIn } from '../../reading.js';
 import { type Message, msg } from '../../text/index.js';
@@ -46,6 +47,24 @@ const shared =
         }
       );
     });
+
+/** Includes the muted ones, which `status` leaves out, so that they are counted. */
+const publicServices: CauseRule = (c) =>
+  c.evidence.survey.hosts.flatMap(({ host, publicServices: read }) => {
+    const placed = c.evidence.datacenters.flatMap(({ name: datacenter, planned }) =>
+      (planned ?? []).flatMap((one) => (one.host === host ? { datacenter, node: one.name } : [])),
+    );
+    return publicFindings(host, (read && visibleIn(read)) ?? []).map(({ service, message, hint }) => ({
+      datacenter: '',
+      ...placed[0],
+      host,
+      service,
+      code: 'service-public' as const,
+      message,
+      next: hint,
+      evidence: [],
+    }));
+  });
 
 const COMPARED: Readonly<Record<string, (settings: AgentSettings) => string | number | boolean>> = {
   primary_datacenter: ({ primaryDatacenter, datacenter }) => primaryDatacenter || datacenter,
@@ -154,6 +173,7 @@ export const RISK_RULES: readonly CauseRule[] = [
     },
     (nodes) => msg`a certificate of ${nodes} expires soon`,
   ),
+  publicServices,
   differences,
   shared(
     'bootstrap-left-on',

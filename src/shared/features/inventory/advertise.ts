@@ -1,7 +1,15 @@
 /** Offers advertise addresses for hosts whose SSH address is of no use to other hosts. */
+
 import { groupBy } from '../../group-by.js';
 import type { HostFields } from '../../topology/index.js';
-import { isIpAddress, isLoopback, isPrivateAddress } from '../../values/index.js';
+import {
+  ipFamily,
+  isGlobalAddress,
+  isIpAddress,
+  isLoopback,
+  isPracticeAddress,
+  isPrivateAddress,
+} from '../../values/index.js';
 
 export interface InterfaceAddress {
   readonly interface: string;
@@ -44,3 +52,17 @@ export function advertiseOffers(hosts: readonly (readonly InterfaceAddress[])[])
       .sort((a, b) => rank(a) - rank(b) || size(b) - size(a)),
   );
 }
+
+/** Returns whether an SSH address may be the public one of a rented server. A practice host stands for one. */
+export const mayBeRented = (address: string): boolean =>
+  isGlobalAddress(address) || isPracticeAddress(address);
+
+/** Returns for each host its private IPv4 addresses, apart from its SSH address, best first. */
+export const privateCandidates = (
+  hosts: readonly { readonly address: string; readonly addresses: readonly InterfaceAddress[] }[],
+): string[][] =>
+  advertiseOffers(hosts.map(({ addresses }) => addresses)).map((offers, index) =>
+    offers
+      .map(({ address }) => address)
+      .filter((one) => ipFamily(one) === 4 && isPrivateAddress(one) && one !== hosts[index]?.address),
+  );

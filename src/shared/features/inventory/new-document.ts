@@ -11,6 +11,7 @@ import {
   type Role,
   serialiseTopology,
 } from '../../topology/index.js';
+import { NEW_PRIVATE_PORTS } from '../../topology/private-ports.js';
 import { compactRanges, isDnsLabel, isIpAddress } from '../../values/index.js';
 
 export const DEFAULT_SERVERS = 3;
@@ -133,5 +134,6 @@ export function documentFromHosts({
     addresses: compactRanges(members.map(({ address }) => address)),
     ...(Object.keys(members[0]?.ssh ?? {}).length === 0 ? {} : { ssh: members[0]?.ssh }),
   }));
-  return serialiseTopology({ ...topology, datacenters, ...(legacy && SAFEGUARDS) }, { ssh, clients });
+  const safeguards = legacy ? SAFEGUARDS : { privatePorts: NEW_PRIVATE_PORTS };
+  return serialiseTopology({ ...topology, datacenters, ...safeguards }, { ssh, clients });
 }

@@ -19,6 +19,7 @@ import { LOST_DATA_RULE } from './lost-data.js';
 import { MEMBER_RULES } from './members.js';
 import { OPEN_WORK_RULE } from './open-work.js';
 import { OWN_HOST_RULE } from './own-host.js';
+import { PUBLIC_SERVICES_RULE } from './public-services.js';
 import { RAFT_RULES } from './raft.js';
 import { nodesByHost, type Skipped } from './rule.js';
 import { SECURITY_RULES } from './security.js';
@@ -38,6 +39,7 @@ const RULES = [
   FEDERATION_RULES,
   HOST_RULES,
   OWN_HOST_RULE,
+  PUBLIC_SERVICES_RULE,
   ADOPTED_RULES,
   BACKUP_RULES,
 ].flat();

@@ -1,27 +1,49 @@
-/** Facts, steps and issue codes of `api: containers`. */
+/** Facts, steps and issue codes of `api: containers` and `privatePorts`. */
 
 import type { Bridge } from '../../desired/discovered.js';
-import type { DesiredFile } from '../../desired/types.js';
+import type { GuardSettings, PrivateRules } from '../../desired/types.js';
+import type { Message } from '../../text/index.js';
 
-/** Collected if the document has `api: containers`, or if the host still has files of the guard. */
+/** Collected if the document has `api: containers` or `privatePorts`, or if the host still has files of the guard. */
 export interface ContainerApiFacts {
   /** Absent if Docker has no default bridge with an IPv4 address. */
   readonly bridge?: Bridge;
   /** firewalld accepts all traffic from that bridge. */
   readonly bridgeTrusted: boolean;
-  /** `set`: the guard's rules are in force. `impossible`: neither nft nor iptables works on the host. */
+  /** `set`: the API's rules are in force. `impossible`: neither nft nor iptables works on the host. */
   readonly guard: 'set' | 'missing' | 'impossible';
   /** The service that watches the rules is running. */
   readonly watched: boolean;
   /** Present if a reload of the host's firewall flushes the rules. `held`: the service can keep a copy that stays. */
   readonly atReload?: 'held' | 'lost';
+  /** Present if the document or the host's script has private ports. */
+  readonly private?: PrivatePortFacts;
 }
 
-/** Changes that a host's guard needs; `files` are those to write. */
-export type GuardNeed =
-  | { readonly kind: 'none' }
-  | { readonly kind: 'on'; readonly files: readonly DesiredFile[] }
-  | { readonly kind: 'off' };
+export interface PrivatePortFacts {
+  /** What the host's script has; absent if it has no private ports. */
+  readonly installed?: PrivateRules & { readonly api: boolean };
+  /** `set`: the rules of that script are in force. */
+  readonly state: 'set' | 'missing' | 'impossible';
+  /** Present instead of `installed` if another cluster has left the script. `cluster` is the beginning of its ID. */
+  readonly foreign?: { readonly cluster: string; readonly ports: readonly string[] };
+  /** Docker's bridges that have a name of their own, apart from the default one. */
+  readonly bridges: readonly string[];
+  /** The port at which sshd accepted this login; read only for a user's ports. */
+  readonly sshPort?: number;
+  /** The ports that containers publish, also stopped ones; read only for a user's ports. */
+  readonly published?: readonly { readonly container: string; readonly ports: readonly string[] }[];
+}
+
+/** Changes that a host's guard needs. */
+export interface GuardNeed {
+  /** The guard while agents start, stop and leave; absent if there is none. */
+  readonly first: GuardSettings | undefined;
+  /** The state that differs from that guard; absent if the host already has it. */
+  readonly before?: Message;
+  /** The guard that the document asks for; absent if it asks for none. */
+  readonly last: GuardSettings | undefined;
+}
 
 /** Sets the guard's rules by running its script, or removes them. */
 export type GuardAction = {
@@ -37,7 +59,21 @@ export type GuardAction = {
 /** Checks from the host that the HTTP API answers at this address. */
 export type CheckAction = { readonly kind: 'api-check'; readonly address: string; readonly port: number };
 
-export type ContainerApiAction = GuardAction | CheckAction;
+/** Sets rules for a short time, and tests new connections between the host and its peers. */
+export type TrialAction = {
+  readonly kind: 'private-trial';
+  readonly bridge: string;
+  readonly rules: PrivateRules;
+  readonly peers: readonly {
+    readonly host: string;
+    readonly address: string;
+    readonly server: boolean;
+    /** For a server of another datacenter: the address at which it reaches this one. */
+    readonly overWan?: string;
+  }[];
+};
+
+export type ContainerApiAction = GuardAction | CheckAction | TrialAction;
 
 export type ContainerApiIssueCode =
   | 'api-adopted'
@@ -47,4 +83,13 @@ export type ContainerApiIssueCode =
   | 'api-not-listening'
   | 'api-reload-gap'
   | 'api-unguarded'
-  | 'api-version';
+  | 'api-version'
+  | 'private-cut-off'
+  | 'private-kept'
+  | 'private-networks'
+  | 'private-opened'
+  | 'private-ports'
+  | 'private-routed'
+  | 'private-ssh-port'
+  | 'private-unguarded'
+  | 'private-waits';

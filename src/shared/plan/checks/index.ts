@@ -4,7 +4,7 @@ import { hooks } from '../../capabilities/contract/index.js';
 import { groupBy } from '../../group-by.js';
 import { msg, nameList } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
-import { sameAddress } from '../../values/index.js';
+import { isGlobalAddress, sameAddress } from '../../values/index.js';
 import { PLAN_PARTS } from '../capabilities.js';
 import { desiredOn } from '../discovered.js';
 import type { Facts } from '../facts.js';
@@ -94,6 +94,18 @@ function addresses({ facts, topology, advertise, add }: Subject): void {
       msg`The host has several private addresses (${reserved.map((entry) => msg`${entry.address} on ${entry.interface}`)}) and advertises ${advertise}`,
       msg`Set \`advertise\` if the cluster should use another one.`,
     );
+  } else if (
+    host?.advertise === host?.address &&
+    isGlobalAddress(advertise) &&
+    reserved[0] !== undefined &&
+    topology.hosts.length > 1
+  ) {
+    add(
+      'address',
+      'warning',
+      msg`The host advertises its public address ${advertise}, although it also has ${reserved[0].address} on ${reserved[0].interface}`,
+      msg`If the other hosts reach that address, set \`advertise\` to it. Otherwise the traffic between services crosses the public network unencrypted.`,
+    );
   } else {
     add('address', 'ok', msg`Advertises ${advertise}`);
   }
@@ -130,7 +142,7 @@ function storage({ facts, topology, add }: Subject): void {
     );
   } else if (state !== undefined) {
     add('workdir', 'ok', msg`${topology.workdir} has belonged to this cluster since ${state.since}`);
-  } else if (files.length > 0) {
+  } else if (files.length > 0 && facts.containerApi?.private?.installed === undefined) {
     add(
       'workdir',
       'warning',

@@ -13,6 +13,7 @@ import type { PlanBuilder } from '../builder.js';
 import type { AgentFacts, ContainerFacts, Facts, GoneServer, HostState, ReachableFacts } from '../facts.js';
 import { existingContainer, isOurs } from '../host/compare.js';
 import { serverSide } from '../server-side.js';
+import { formerAddress } from './addresses.js';
 import { type FormerHost, formerHosts } from './former-hosts.js';
 import { recordedGone } from './gone.js';
 import { retiredContainer, temporarilyNamed, temporaryName } from './taken-back.js';
@@ -47,6 +48,8 @@ export interface Membership {
   readonly toCome: ReadonlySet<string>;
   /** Containers whose agents left for a move that the document takes back, by node name. */
   readonly retired: ReadonlyMap<string, ContainerFacts>;
+  /** A server stays on its host, and gets another address. */
+  readonly readdressed?: true;
   /** Whether the leader of every datacenter reported its members; otherwise it is unknown which nodes are gone. */
   readonly known: boolean;
   /** Members that the plan can remove: on their host, or through the servers if they are dead. */
@@ -59,7 +62,7 @@ export interface Membership {
   readonly lost: readonly GoneServer[];
   /** Reachable hosts without a node that still have cluster resources. */
   readonly hosts: readonly FormerHost[];
-  /** Steps that open the firewalls of those hosts to new nodes. */
+  /** Steps that open the firewalls of those hosts, and the private ports of all, to new nodes. */
   readonly opened?: readonly string[];
 }
 
@@ -217,6 +220,14 @@ export function membershipOf(topology: Topology, nodes: readonly DesiredNode[], 
   }
   const known = unknown.size === 0;
   const placed = new Set(nodes.map(({ host }) => host));
+  const isReaddressed = (node: DesiredNode): boolean => {
+    const there = facts[node.host];
+    return (
+      node.role === 'server' &&
+      there?.reachable === true &&
+      formerAddress(node, existingContainer(node, there)) !== undefined
+    );
+  };
   const canLeave = ({ at, alive }: FormerMember): boolean => known && (at !== undefined || !alive);
   return {
     nodes: nodes.map(({ node, advertise, container }) => ({
@@ -229,6 +240,7 @@ export function membershipOf(topology: Topology, nodes: readonly DesiredNode[], 
     spare: Object.keys(facts).filter((host) => !placed.has(host)),
     toCome,
     retired,
+    ...(nodes.some(isReaddressed) && { readdressed: true }),
     known,
     leaving: members.filter(canLeave),
     stuck: members.filter((member) => !canLeave(member)),

@@ -1,4 +1,5 @@
 /** Order in which the agents of a running cluster are stopped, and how many at a time. */
+
 import type { DesiredNode } from '../../desired/types.js';
 import { commandLine } from '../../shell/quote.js';
 import { type Message, msg } from '../../text/index.js';
@@ -11,9 +12,10 @@ import type { Leadership, NodeWork } from '../host/work.js';
 import { runsServer } from '../server-data.js';
 import { traitsOf } from '../step-kinds.js';
 import type { Step } from '../types.js';
+import { formerAddress } from './addresses.js';
 import { leadershipOf } from './leadership.js';
 import { addGatedFiles } from './restart-files.js';
-import { addStepDown } from './stepping-down.js';
+import { addLeaveOfAddress, addStepDown } from './stepping-down.js';
 import { runLine } from './steps.js';
 
 /**
@@ -27,7 +29,7 @@ export function inRestartOrder(works: readonly NodeWork[]): NodeWork[] {
     if (node.role === 'client') return 3;
     // Docker reports a container in a restart loop as running.
     if (existing?.running === false || existing?.restarting === true) return 0;
-    if (leaders.has(canonicalAddress(node.advertise))) return 2;
+    if (leaders.has(formerAddress(node, existing) ?? canonicalAddress(node.advertise))) return 2;
     return agent === undefined || agent.leader === '' ? 0 : 1;
   };
   return [...works].sort((a, b) => rank(a) - rank(b));
@@ -98,6 +100,8 @@ export function addReplacements(
       if (live && node.role === 'client' && runsServer(existing)) addStepDown(lane, existing, gate);
       if (work.turn !== undefined) addGatedFiles(lane, work.turn, gate);
       work.beforeReplace?.(lane, gate);
+      const from = runsServer(existing) && node.role === 'server' ? formerAddress(node, existing) : undefined;
+      if (live && from !== undefined) addLeaveOfAddress(lane, existing, from, gate);
       const promoted = live && node.role === 'server' && !runsServer(existing);
       const version = versionToCome(node, work.facts);
       ended.push(
@@ -109,6 +113,7 @@ export function addReplacements(
             ...(version === undefined ? {} : { version }),
             live,
             ...(promoted ? { promoted } : {}),
+            ...(from === undefined ? {} : { from }),
           },
           {
             title: msg`Recreate ${node.role} ${node.node}`,

@@ -7,7 +7,12 @@ import type { Lane } from '../builder.js';
 import type { ReachableFacts } from '../facts.js';
 import { digestAt } from './files.js';
 
-export function addFileStep(lane: Lane, facts: ReachableFacts, { path, mode, content }: DesiredFile): void {
+export function addFileStep(
+  lane: Lane,
+  facts: ReachableFacts,
+  { path, mode, content }: DesiredFile,
+  needs: readonly string[] = [],
+): void {
   lane.add(
     { kind: 'file', path, mode, content },
     {
@@ -15,6 +20,7 @@ export function addFileStep(lane: Lane, facts: ReachableFacts, { path, mode, con
       before: digestAt(facts, path) === undefined ? msg`absent` : msg`an earlier version`,
       after: msg`${path}, mode ${mode.toString(8)}`,
       needsRoot: true,
+      needs,
       commands: [makeParent(path), `${shownWrite(path, mode)}   # content: see the file`],
       undo: msg`destroy removes it`,
     },

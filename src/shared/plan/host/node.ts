@@ -8,8 +8,10 @@ import { backupContainerName, CLUSTER_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { sha256Hex } from '../../digest.js';
 import { type Message, msg } from '../../text/index.js';
+import { isIpAddress } from '../../values/index.js';
 import type { Lane, PlanBuilder } from '../builder.js';
 import { PLAN_PARTS } from '../capabilities.js';
+import { formerAddress, hasAddress, hasLostAddress } from '../cluster/addresses.js';
 import { newlyFollows } from '../cluster/autopilot.js';
 import {
   type Membership,
@@ -164,12 +166,16 @@ interface Wanted {
   readonly held?: readonly Message[];
 }
 
-/** Returns whether a client would find no server after its next start, because all of its join addresses are leaving. */
-function losesServers({ node, membership }: HostInput, existing: ContainerFacts | undefined): boolean {
+/** Returns whether a client would find no server after its next start, because all of its join addresses are leaving or gone. */
+function losesServers({ node, membership, all }: HostInput, existing: ContainerFacts | undefined): boolean {
   if (node.role !== 'client' || existing === undefined) return false;
-  if (membership.leaving.length + membership.hosts.length === 0) return false;
   const wanted = joinTargets(node.container.command);
-  return !joinTargets(existing.command).some((address) => wanted.includes(address));
+  const targets = joinTargets(existing.command);
+  if (targets.some((address) => wanted.includes(address))) return false;
+  if (membership.leaving.length + membership.hosts.length > 0 || membership.readdressed) return true;
+  const isGone = (address: string): boolean =>
+    isIpAddress(address) && Object.values(all).every((one) => one.reachable && !hasAddress(one, address));
+  return targets.length > 0 && targets.every(isGone);
 }
 
 /** Adds the reasons for a recreation that a comparison of the containers does not show. */
@@ -183,13 +189,14 @@ function withOwnReasons(input: HostInput, existing: ContainerFacts | undefined, 
 
 /** Returns what is planned for a container: without a leader it is only started, unless a user typed the cluster's name. */
 function allowed(
-  node: DesiredNode,
+  { node, facts }: HostInput,
   existing: ContainerFacts | undefined,
   wanted: Wanted,
   options: NodeOptions,
 ): Wanted {
   if (wanted.need !== 'replace' || existing === undefined) return wanted;
   if (options.leadership !== 'leaderless' || options.withoutLeader === node.clusterName) return wanted;
+  if (hasLostAddress(node, facts, existing)) return wanted;
   // An interrupted recreation continues: its agent is already stopped, and its container renamed.
   if (!existing.running && existing.name === backupContainerName(node.container.name)) return wanted;
   return { need: existing.running ? 'none' : 'start', why: [], held: wanted.why };
@@ -278,7 +285,7 @@ export function planNode(
   };
 
   const found = containerNeed(node, facts, existing, adopted, leadership !== 'new');
-  const { need, why, held } = allowed(node, existing, withOwnReasons(input, existing, found), options);
+  const { need, why, held } = allowed(input, existing, withOwnReasons(input, existing, found), options);
   const issues = firstIssues(input, existing, foreign, options, need);
   for (const issue of issues) builder.issue(issue);
   if (issues.some(({ severity }) => severity === 'blocker' || severity === 'conflict')) return null;
@@ -342,7 +349,9 @@ export function planNode(
   // Without a leader, a client accepts no token for a reload, or has not even finished starting.
   const isCutOff = tls.outdated || startedWithoutToken(input, options.secrets);
   const restarts = goesOn && isCutOff && node.role === 'client' && (facts.agent?.leader ?? '') === '';
-  const reloads = tls.unusable ? runs : goesOn && tls.outdated && !restarts;
+  // An agent that cannot start on its old address takes no reload, and its successor reads the new files.
+  const canReload = runs && (facts.agent !== undefined || formerAddress(node, existing) === undefined);
+  const reloads = tls.unusable ? canReload : goesOn && tls.outdated && !restarts;
   const repaired = reloads ? [addReload(lane, facts)] : [];
   if (creating) {
     addImage(lane, input);

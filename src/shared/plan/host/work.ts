@@ -64,7 +64,7 @@ export interface NodeWork {
   readonly beforeReplace?: (lane: Lane, needs: readonly string[]) => void;
   /** Change of the timer for daily snapshots; absent if there is none. */
   readonly timer?: TimerNeed;
-  /** Change of the drop rule for `api: containers`; absent if there is none. */
+  /** The guard of the API and the private ports; absent if the host has none and needs none. */
   readonly guard?: GuardNeed;
   /** DNS changes, and the state recorded on the host; absent if there are none. */
   readonly names?: { readonly need: DnsNeed; readonly state: RecordedState };

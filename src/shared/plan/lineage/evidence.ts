@@ -1,8 +1,10 @@
 /** A datacenter starts without data only if there is evidence that it does not exist. An unreachable host is not an empty one. */
+
 import type { DesiredNode } from '../../desired/types.js';
 import { type Message, msg, nameList, suggest } from '../../text/index.js';
 import type { Host } from '../../topology/types.js';
 import { sameAddress } from '../../values/index.js';
+import { hasAddress } from '../cluster/addresses.js';
 import type { Draft } from '../draft.js';
 import { hasUnusableDocker } from '../host/containers.js';
 import { isEmptyHost } from '../server-data.js';
@@ -80,7 +82,13 @@ export function emptyStartBlocker(draft: Draft, own: readonly DesiredNode[], nam
   if (options.startEmpty?.includes(name) === true) return null;
   const blocker = { severity: 'blocker', code: 'old-servers-unavailable' } as const;
   const unlessEmpty = (address: string): string[] => {
-    const host = topology.hosts.find(({ advertise }) => sameAddress(advertise, address));
+    const hasIt = ({ name: own }: Host): boolean => {
+      const found = facts[own];
+      return found?.reachable === true && hasAddress(found, address);
+    };
+    // A server may have advertised another address of the same host.
+    const host =
+      topology.hosts.find(({ advertise }) => sameAddress(advertise, address)) ?? topology.hosts.find(hasIt);
     if (host === undefined) return [address];
     return isEmptyHost(facts[host.name], topology.id) ? [] : [host.name];
   };

@@ -8,6 +8,7 @@ import {
 } from '../../../../shared/capabilities/registrar/live/containers.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { NO_CHECK } from '../../../../shared/live/service-health.js';
+import { REACH_TEXT } from '../../../../shared/probes/reach.js';
 import { commandLine } from '../../../../shared/shell/quote.js';
 import { type Message, msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
@@ -39,10 +40,10 @@ const STATUS: Readonly<Record<string, Message>> = {
 function rowsOf(container: ListedContainer, { say }: Style): (readonly string[])[] {
   const { name, state, services, reason, remarks = [] } = say(container);
   const outcomes = [
-    ...services.map(
-      (one) =>
-        `${one.name} → ${endpoint(one.address, one.port)}: ${say(STATUS[shownStatus(one)] ?? one.status)}`,
-    ),
+    ...services.map((one) => {
+      const reach = one.reach === undefined ? '' : ` (${say(REACH_TEXT[one.reach])})`;
+      return `${one.name} → ${endpoint(one.address, one.port)}: ${say(STATUS[shownStatus(one)] ?? one.status)}${reach}`;
+    }),
     ...(reason === undefined ? [] : [reason]),
     ...remarks.map((remark) => `${say(msg`remark:`)} ${remark}`),
   ];

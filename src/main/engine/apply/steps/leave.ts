@@ -202,8 +202,10 @@ async function waitUntilLeft(
  */
 export async function makeLeave(action: Leave, context: StepContext): Promise<StepResult> {
   const servers = [...context.nodes.values()].filter(
-    ({ role, host, address }) =>
-      role === 'server' && !context.apply.away.has(host) && !sameAddress(address, action.address),
+    ({ role, host, address, formerAddress = address }) =>
+      role === 'server' &&
+      !context.apply.away.has(host) &&
+      ![address, formerAddress].some((one) => sameAddress(one, action.address)),
   );
   const { datacenter } = action;
   const former = (action.peers ?? []).map((peer): NodeLocation => ({ ...peer, datacenter, role: 'server' }));
@@ -218,7 +220,10 @@ export async function makeLeave(action: Leave, context: StepContext): Promise<St
       (await leaveAndStop(action, container, context).catch((error: unknown) => {
         throw dockerError(context.connection.host.name, msg`cannot stop ${container.name}`, error);
       }));
-    await waitUntilLeft(action, remaining.length > 0 ? remaining : servers, context, startAgain);
+    const others = remaining.length > 0 ? remaining : servers;
+    // The only server stays in its own Raft configuration, and no other can confirm that it has left.
+    const isAlone = others.length === 0 && context.nodes.get(action.member)?.formerAddress !== undefined;
+    if (!isAlone) await waitUntilLeft(action, others, context, startAgain);
     return 'done';
   };
   return action.server ? await oneServerAtATime(context, action.datacenter, work) : await work();

@@ -52,7 +52,7 @@ async function tcpOpen(connection: HostConnection, address: string, port: number
   return (await inTime(CONNECT_MS, dialled)) === true;
 }
 
-interface Probe {
+export interface Probe {
   readonly host: string;
   readonly address: string;
   readonly port: number;
@@ -63,7 +63,7 @@ const nodeOn = ({ nodes }: StepContext, host: string) =>
   [...nodes.values()].find((place) => place.host === host);
 
 /** Returns the probes that get no response, after one round trip. A UDP probe that cannot be run is inconclusive, and passes. */
-async function silentOf(
+export async function silentOf(
   connection: HostConnection,
   probes: readonly Probe[],
   packet: Buffer,
@@ -163,7 +163,7 @@ async function withoutWorkingGossip(
 }
 
 /** Returns the stored gossip key; undefined without encryption, and null if the key is unknown, so that UDP cannot be tested. */
-async function storedKey(context: StepContext): Promise<string | undefined | null> {
+export async function storedKey(context: StepContext): Promise<string | undefined | null> {
   const { secrets } = context;
   const key = secrets?.has(GOSSIP_KEY) === true ? secrets.value(GOSSIP_KEY) : undefined;
   const api = agentOf(context);
@@ -186,6 +186,8 @@ async function keysOn(context: StepContext, host: string): Promise<readonly stri
   return keys.filter((key) => [16, 24, 32].includes(Buffer.from(key, 'base64').length));
 }
 
+export const BEHIND_GATEWAY = msg`If a gateway changes the address that a host sends from, add that address to networks, or remove consul from privatePorts.`;
+
 /** Returns the likely cause of failed probes. */
 async function hintFor(
   context: StepContext,
@@ -198,9 +200,10 @@ async function hintFor(
       if (keys.length > 0 && !keys.includes(key))
         return msg`The agent on ${host} lacks the gossip key that ${context.connection.host.name} uses, and ignores its packets. Plan again to compare the keyrings${suggest('plan')}.`;
     }
-  return silent.every(({ protocol }) => protocol === 'udp')
+  const open = silent.every(({ protocol }) => protocol === 'udp')
     ? msg`Open these ports between the hosts, for any source port. A cloud security group is the usual cause.`
     : msg`Open these ports between the hosts. A cloud security group is the usual cause.`;
+  return context.topology.privatePorts === undefined ? open : msg`${open} ${BEHIND_GATEWAY}`;
 }
 
 /** Returns the servers' DNS ports that their own hosts reach, but this one does not. A server that is still to be updated does not listen. */

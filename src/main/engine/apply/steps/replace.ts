@@ -15,6 +15,7 @@ import type { Action, StepContext } from '../context.js';
 import {
   isAgentHealthy,
   prepareToStop,
+  type StateBeforeStop,
   waitForAgentHealthy,
   waitForServersHealthy,
   withRollingGate,
@@ -104,6 +105,16 @@ function staysClient(
   );
 }
 
+/** A server that changes its address has left already, so no quorum needs it. */
+const stateBeforeStop = async (
+  { from }: Action<'container-replace'>,
+  context: StepContext,
+  was: Docker.ContainerInspectInfo,
+): Promise<StateBeforeStop> =>
+  from !== undefined && !was.State.Running
+    ? { index: null }
+    : await prepareToStop(context, context.step.node ?? '');
+
 async function replaceNow(
   action: Action<'container-replace'>,
   context: StepContext,
@@ -126,7 +137,7 @@ async function replaceNow(
     );
     const kept = await backupContainer(context, docker, action, was);
     const beforeStop = live
-      ? await prepareToStop(context, node).catch((error) => restoreOldFiles(context, error))
+      ? await stateBeforeStop(action, context, was).catch((error) => restoreOldFiles(context, error))
       : undefined;
     await applications?.refresh().catch((error) => restoreOldFiles(context, error));
     try {

@@ -27,6 +27,7 @@ import {
   parseAddresses,
   parseListeners,
 } from '../../../probes/network.js';
+import { PRIVATE_PORTS_SCRIPT, parsePrivatePorts } from '../../../probes/private-ports.js';
 
 const SCRIPT = `${CLOCK_SCRIPT}${SEARCH_PATH}
 ${LINES_FUNCTION}read -r uptime _ </proc/uptime; echo "uptime=$uptime"
@@ -37,6 +38,7 @@ ${ADDRESSES_SCRIPT}
 if grep -qsx firewalld /proc/[0-9]*/comm; then echo firewall=firewalld
 elif grep -qsx ENABLED=yes /etc/ufw/ufw.conf; then echo firewall=ufw; fi
 for chain in INPUT OUTPUT; do iptables -w 1 -S $chain; done 2>/dev/null | grep -E -- '-j (DROP|REJECT)' | sed -n '1,100s/^/denial=/p'
+${PRIVATE_PORTS_SCRIPT}
 ${UNITS_SCRIPT}
 exit 0`;
 
@@ -118,6 +120,7 @@ export async function readMachine(connection: HostConnection, signal: AbortSigna
   }));
   const { address } = connection.host;
   const firewall = all.get('firewall')?.[0];
+  const privatePorts = parsePrivatePorts(all) ?? [];
   const bootedAt = received - Number(all.get('uptime')?.[0] ?? 0) * 1000;
   return {
     connection,
@@ -132,6 +135,7 @@ export async function readMachine(connection: HostConnection, signal: AbortSigna
       clockOffsetMs,
       firewall: firewall === 'firewalld' || firewall === 'ufw' ? firewall : undefined,
       denials: all.get('denial')?.map((text) => ({ text })),
+      ...(privatePorts.length > 0 && { privatePorts }),
       listeners: parseListeners(all).map(({ port, process = '' }) => ({ port, program: process })),
       docker,
     },

@@ -21,6 +21,7 @@ import { findingLine } from '../../../cli/print/findings.js';
 import { withAdvertise } from './advertise.js';
 import { withChosenDiscovery } from './discovery.js';
 import { printLimited, readHostList } from './host-list.js';
+import { withPrivateNetwork } from './private-network.js';
 import { summaryLines, understood } from './summary.js';
 
 export interface InitOptions {
@@ -31,6 +32,7 @@ export interface InitOptions {
   readonly user?: string;
   readonly identity?: string;
   readonly detectAdvertise?: boolean;
+  readonly privateNetwork?: boolean;
   readonly serviceDiscovery?: boolean;
   /** The released option, which keeps writing the settings that scripts expect. */
   readonly discovery?: boolean;
@@ -81,7 +83,8 @@ export async function init(app: App, words: readonly string[], options: InitOpti
   }));
   const servers = listed.length === 0 ? blank.length : countServers(app, listed, options.servers);
   const ssh = defined({ user, identity });
-  const completed = await withAdvertise(app, listed, ssh, options.detectAdvertise === true);
+  const networked = await withPrivateNetwork(app, listed, ssh, options.privateNetwork);
+  const completed = await withAdvertise(app, networked, ssh, options.detectAdvertise === true);
   const hosts = listed.length === 0 ? blank : completed;
   const clients = hosts.length - servers;
   const name =

@@ -35,6 +35,12 @@ export function addInitCommand(program: Command, act: Act): void {
         .template,
     )
     .option(
+      '--private-network',
+      msg`Log in to the hosts, and use the private network over which they reach each other (default: offer it in a terminal)`
+        .template,
+    )
+    .option('--no-private-network', msg`Do not look for a private network`.template)
+    .option(
       '--service-discovery',
       msg`Let containers register themselves and find each other by name (default: ask in a terminal, otherwise off)`
         .template,

@@ -40,6 +40,7 @@ export function beginEvidence(
       dialsOutside: false,
       ...(isForAllContainers(topology) && { forAllContainers: true }),
       ...(topology.dns?.resolver === true && { hasResolver: true }),
+      ...(topology.wanServices && { hasWanServices: true }),
       hosts: hosts.map(({ connection, survey }) => ({
         name: connection.host.name,
         setup: mapReading(survey, ({ setup }) => setup(domains)),

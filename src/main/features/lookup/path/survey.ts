@@ -25,6 +25,7 @@ import {
   parseAddresses,
   parseListeners,
 } from '../../../probes/network.js';
+import { PRIVATE_PORTS_SCRIPT, parsePrivatePorts } from '../../../probes/private-ports.js';
 import { parseResolver } from '../../../probes/resolv-conf.js';
 import { readWorkloads } from '../../../probes/workloads.js';
 import { FORWARDERS, parseRedirects } from './forwarders.js';
@@ -65,6 +66,7 @@ show resolver "$resolver|^hosts:" /etc/resolv.conf /etc/hosts /etc/nsswitch.conf
 ${ADDRESSES_SCRIPT}
 (${LISTENERS_SCRIPT})
 lines rule "$({ iptables -w 1 -t nat -S; iptables -w 1 -S; } 2>/dev/null | grep -E -m 200 -- '--dport 53 |-j (DROP|REJECT)')"
+${PRIVATE_PORTS_SCRIPT}
 show daemon . /etc/docker/daemon.json
 files=/etc/resolv.conf
 for pid; do
@@ -254,6 +256,7 @@ function hostSetup(
         program === 'systemd-resolved' && listens.some(({ address }) => address === RESOLVED_STUB),
     );
   const rules = all.get('rule') ?? [];
+  const privatePorts = parsePrivatePorts(all) ?? [];
   const daemon = /"dns"\s*:\s*\[([^\]]*)\]/.exec((all.get('daemon') ?? []).join(' '))?.[1] ?? '';
   const flags = [...(all.get('dockerd') ?? []).join(' ').matchAll(/--dns[= ](\S+)/g)].map(
     ([, address = '']) => address,
@@ -264,8 +267,11 @@ function hostSetup(
     addresses: [
       ...parseAddresses(all).map(({ address }) => address),
       ...(all.get('addr') ?? []).flatMap((line) => /\sinet (169\.254\.[\d.]+)/.exec(line)?.[1] ?? []),
-      ...[host.address, host.advertise].filter((address) => isIpAddress(address) && !isLoopback(address)),
+      ...[host.address, host.advertise, host.advertiseWan ?? ''].filter(
+        (address) => isIpAddress(address) && !isLoopback(address),
+      ),
     ],
+    ...(host.advertiseWan !== undefined && { wanAddress: host.advertiseWan }),
     bridges,
     resolver: usesResolved ? { ...resolver, nameservers: [RESOLVED_STUB], ignored: [] } : resolver,
     uses: [...new Set([...mentions.values()].flatMap((lines) => namesIn(lines, domains)))],
@@ -275,6 +281,7 @@ function hostSetup(
     denials: rules
       .filter((rule) => /-j (DROP|REJECT)/.test(rule) && !rule.includes('DOCKER-ISOLATION'))
       .map((text) => ({ text })),
+    ...(privatePorts.length > 0 && { privatePorts }),
     dockerDns: [...daemon.split(/[\s",]+/), ...flags].filter(isIpAddress),
     containers: containers.map((info) => ({
       ...containerSetup(info, containers, all, domains),

@@ -12,6 +12,7 @@ import { asList, fieldKey, isFreeName } from './fields.js';
 import { TextField, useWritten } from './inputs.js';
 import styles from './inspector.module.css';
 import { GroupNote, LabelRow, LinkButton, Panel, RemoveButton, useNotes } from './Panel.js';
+import { SettingField } from './SettingField.js';
 import { LoginFields } from './SshFields.js';
 
 const SSH = [
@@ -71,12 +72,13 @@ export function HostPanel({ index }: { readonly index: number }) {
         <TextField
           path={own('advertiseWan')}
           label={msg`WAN address`}
-          help={msg`The address that servers in other datacenters use to reach this host, if different. It is also returned in responses to other datacenters.`}
+          help={msg`The address that servers in other datacenters use to reach this host, if different.`}
           mono
           optional
           placeholder={host.advertise ?? (isIpAddress(address) ? address : undefined)}
         />
       )}
+      {host.advertiseWan !== undefined && <SettingField path={['wanServices']} />}
       <h3 className={styles.section}>{say(msg`SSH`)}</h3>
       <LinkButton
         label={msg`Edit the settings shared by all hosts`}

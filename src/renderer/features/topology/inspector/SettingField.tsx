@@ -79,7 +79,14 @@ export function SettingField({ path, notes = [] }: SettingFieldProps) {
         />
       );
     case 'lines':
-      return <LinesField {...common} fallback={asList(fallback)} placeholder={placeholder} />;
+      return (
+        <LinesField
+          {...common}
+          numeric={field.numeric}
+          fallback={asList(fallback)}
+          placeholder={placeholder}
+        />
+      );
     case 'choice':
       return (
         <ChoiceField

@@ -107,12 +107,14 @@ interface LinesFieldProps extends FieldProps {
   /** The list that applies while the document has none. */
   readonly fallback?: readonly string[];
   readonly placeholder?: string;
+  /** Whole numbers are written as numbers. */
+  readonly numeric?: true | undefined;
   /** Replaces writing to the path itself; undefined stands for an empty list. */
   readonly store?: (list: readonly string[] | undefined) => void;
 }
 
 /** Edits a list, one entry per line. */
-export function LinesField({ store, fallback = [], ...field }: LinesFieldProps) {
+export function LinesField({ store, fallback = [], numeric, ...field }: LinesFieldProps) {
   return (
     <TextareaField
       {...field}
@@ -124,7 +126,8 @@ export function LinesField({ store, fallback = [], ...field }: LinesFieldProps) 
       commit={(lines) => {
         const list = linesToList(lines);
         const value = listToLines(list) === listToLines(fallback) ? undefined : list;
-        if (store === undefined) write(field.path, value);
+        const typed = value?.map((line) => (numeric && /^[1-9]\d{0,8}$/.test(line) ? Number(line) : line));
+        if (store === undefined) write(field.path, typed);
         else store(value);
       }}
     />

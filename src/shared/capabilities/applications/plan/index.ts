@@ -16,6 +16,7 @@ export const applicationsPlan: PlanPart = {
   firewallRules: null,
   hostState: null,
   prepareHost: null,
+  admitAddresses: null,
   beforeAgents: null,
   phase: addApplications,
   purposes: applicationPurposes,

@@ -1,6 +1,6 @@
 # A second copy of the guard's rules that no firewall can flush: an nftables table with the flag "owner". Only the process that created such
 # a table can change it, and it ends with that process. Needs Linux 5.12 and nftables 0.9.9.
-: "${guard:?}" "${api_port:?}"
+: "${guard:?}" "${guards_api?}" "${api_port:?}" "${private:?}"
 
 # Runs each line of the input as nftables commands, all in one process; with -c, only tests them.
 # A host with firewalld may lack nft, but has the same library for Python.
@@ -20,17 +20,41 @@ for line in sys.stdin:
 }
 
 # A ruleset that was saved with a held table does not load while the table is held, so none is held if the boot file is a saved ruleset.
-saves_ruleset() { grep -qs -e "table ip $guard" -e 'chain DOCKER' /etc/nftables.conf /etc/sysconfig/nftables.conf /etc/nftables/*; }
+saves_ruleset() {
+  grep -qs -e "table ip $guard" -e "table inet $private" -e 'chain DOCKER' /etc/nftables.conf /etc/sysconfig/nftables.conf /etc/nftables/*
+}
 
 can_hold() { ! saves_ruleset && echo "add table ip ${guard}_test { flags owner; }" | nft_lines -c >/dev/null 2>&1; }
 
-# hold SECONDS: holds the table, compares its rules at this interval, and returns when they are outdated.
-hold() {
-  held=$(nft_rules)
-  {
-    echo "add table ip ${guard}_held { flags owner; chain sources { $(echo "$held" | tr '\n' ';') };" \
+# Prints one line of commands for each table.
+held_tables() {
+  if [ -n "$guards_api" ]; then
+    echo "add table ip ${guard}_held { flags owner; chain sources { $(nft_rules | tr '\n' ';') };" \
       "chain input { type filter hook input priority -10; policy accept; tcp dport $api_port jump sources; }; }"
+  fi
+  if has_private_ports; then
+    private_nft_table "${private}_held" 'flags owner;' | tr '\n' ';'
+    echo
+  fi
+}
+
+# hold SECONDS: holds the tables, compares the host's interfaces at this interval, and returns when the rules are outdated.
+hold() {
+  held=$(interfaces)
+  {
+    held_tables
     # The empty line fails if the reader has ended.
-    while sleep "$1" && [ "$(nft_rules)" = "$held" ] && ! saves_ruleset; do echo || break; done
+    while sleep "$1" && [ "$(interfaces)" = "$held" ] && ! saves_ruleset; do echo || break; done
   } | nft_lines >/dev/null
+}
+
+# Waits a few seconds for the copy of the private ports, if the other rules are in iptables. firewalld flushes those once more after
+# systemd counts it as started.
+await_copy() {
+  if ! has_private_ports || command -v nft >/dev/null || ! can_hold; then return 0; fi
+  for _ in 1 2 3 4 5 6 7 8 9 10; do
+    echo "list table inet ${private}_held" | nft_lines >/dev/null 2>&1 && break
+    sleep 0.5
+  done
+  return 0
 }

@@ -1,4 +1,4 @@
-# The guard's rules. Their table or chain is named $guard, and $bridge is Docker's default bridge.
+# The rules of the API. Their table or chain is named $guard, and $bridge is Docker's default bridge.
 : "${guard:?}" "${bridge?}" "${gateway_bridge:?}" "${api_port:?}"
 
 # Prints a verdict and an interface on each line; + stands for any ending.
@@ -59,18 +59,25 @@ iptables_is_set() {
   [ "$found" = "$(with_jump echo -A && iptables_rules)" ]
 }
 
-iptables_set() {
-  rules=$(printf '%s\n' '*mangle' ":$guard - [0:0]" "$(iptables_rules)" COMMIT)
+# restore_mangle PROGRAM LINES...: changes the table mangle of iptables or ip6tables in one transaction.
+restore_mangle() {
+  program=$1-restore
+  shift
+  changes=$(printf '%s\n' '*mangle' "$@" COMMIT)
   # Before 1.6.2, iptables-restore cannot wait for the lock.
-  echo "$rules" | iptables-restore -w -n 2>/dev/null || echo "$rules" | iptables-restore -n || return 1
+  printf '%s\n' "$changes" | "$program" -w -n 2>/dev/null || printf '%s\n' "$changes" | "$program" -n
+}
+
+iptables_set() {
+  restore_mangle iptables ":$guard - [0:0]" "$(iptables_rules)" || return 1
   with_jump mangle -C 2>/dev/null || with_jump mangle -I
 }
 
-guard_is_set() { nft_is_set || iptables_is_set; }
+api_is_set() { nft_is_set || iptables_is_set; }
 
-guard_set() { guard_is_set || { command -v nft >/dev/null && nft_set; } || iptables_set; }
+api_set() { api_is_set || { command -v nft >/dev/null && nft_set; } || iptables_set; }
 
-guard_remove() {
+api_remove() {
   if nft list table ip "$guard" >/dev/null 2>&1; then nft delete table ip "$guard" || return 1; fi
   mangle -S "$guard" >/dev/null 2>&1 || return 0
   while with_jump mangle -D 2>/dev/null; do :; done

@@ -1,13 +1,25 @@
 #!/bin/sh
-# Drops connections to Consul's HTTP API that come neither from this host nor from its containers.
+# Drops connections to Consul's HTTP API that come neither from this host nor from its containers, and connections to the private ports
+# that do not come from the cluster.
 #
 #   consul-api-guard.sh            set the rules
 #   consul-api-guard.sh --check    exit with 0 if they are set
 #   consul-api-guard.sh --watch    set them again whenever they are gone
+#   consul-api-guard.sh --wait     wait until --watch protects them from a reload of the firewall
 #   consul-api-guard.sh --remove   remove them
 
-: "${watch_seconds:?}"
+: "${watch_seconds:?}" "${guards_api?}"
 export LC_ALL=C
+
+guard_is_set() { { [ -z "$guards_api" ] || api_is_set; } && { ! has_private_ports || private_is_set; }; }
+
+# One kind of rules is set even if the other fails.
+guard_set() {
+  failed=0
+  if [ -n "$guards_api" ]; then api_set; else api_remove; fi || failed=1
+  if has_private_ports; then private_set; else private_remove; fi || failed=1
+  return $failed
+}
 
 # Tries again every minute where no table can be held.
 keep_second_copy() {
@@ -31,9 +43,10 @@ case ${1:-} in
     keep_second_copy &
     keep_rules
     ;;
-  --remove) guard_remove ;;
+  --wait) await_copy ;;
+  --remove) api_remove && private_remove ;;
   *)
-    warn "usage: $0 [--check | --watch | --remove]"
+    warn "usage: $0 [--check | --watch | --wait | --remove]"
     exit 2
     ;;
 esac

@@ -1,18 +1,21 @@
 /**
- * The guard: packet filter rules that drop connections to the API's port unless they arrive on loopback or on one of Docker's bridges.
+ * The guard: packet filter rules that drop connections to the API's port unless they arrive on loopback or on one of Docker's bridges. The
+ * private ports also admit the addresses of the cluster.
  *
  * Linux accepts packets for any of its addresses on any interface, so a machine that routes the bridge's address to this host would reach
  * the API. The rules have an nftables table of their own, else a chain in the iptables table `mangle`: a drop there holds whatever the
- * host's firewall accepts, and needs no firewall. They name no address, so they can be set before Docker creates its bridge.
+ * host's firewall accepts, and needs no firewall. They name no address of a bridge, so they can be set before Docker creates its bridge.
  */
 
 import { API_PORT } from '../../../consul/index.js';
-import type { DesiredFile } from '../../../desired/types.js';
+import type { DesiredFile, GuardSettings } from '../../../desired/types.js';
 import { GATEWAY_BRIDGE } from '../../../shell/bridge-rules.js';
 import { assignments, type ProgramValues, programText } from '../../../shell/program.js';
+import { commandLine } from '../../../shell/quote.js';
 import { unitQuote } from '../../../shell/systemd.js';
 import GUARD from './guard.sh?raw';
 import HOLD from './guard-hold.sh?raw';
+import PRIVATE from './guard-private.sh?raw';
 import RULES from './guard-rules.sh?raw';
 
 export const GUARD_SCRIPT = 'consul-api-guard.sh';
@@ -21,7 +24,7 @@ export const GUARD_SCRIPT = 'consul-api-guard.sh';
 export const WATCH_SECONDS = 5;
 
 export interface GuardLayout {
-  /** Name of the nftables table, or of the iptables chain. */
+  /** Name of the API's nftables table, or of its iptables chain. */
   readonly name: string;
   readonly script: string;
   /** Name of the systemd service that runs the script, and the path of its file. */
@@ -44,39 +47,80 @@ export function guardLayout(clusterId: string, workdir: string): GuardLayout {
   };
 }
 
+/** Returns the commands that remove a guard by hand. */
+export const removalCommands = ({ unit, script, service }: GuardLayout): string[] => [
+  commandLine(['systemctl', 'disable', '--now', unit]),
+  commandLine(['sh', script, '--remove']),
+  commandLine(['rm', script, service]),
+];
+
 /** Returns the files that preflight has to read to compare the guard. */
 export function guardPaths(clusterId: string, workdir: string): readonly string[] {
   const { script, service, link } = guardLayout(clusterId, workdir);
   return [script, service, link];
 }
 
-const valuesOf = (guard: string, bridge: string): ProgramValues => ({
+/** Returns the name of the table or chain of the private ports. @param guard see {@link GuardLayout.name} */
+export const privateTableOf = (guard: string): string => guard.replace('_api_', '_private_');
+
+/** The variables that hold each list of the private ports. */
+export const PRIVATE_LISTS = {
+  consul: 'consul_ports',
+  ports: 'user_ports',
+  admitted: 'admitted',
+  bridges: 'named_bridges',
+} as const;
+
+const valuesOf = (guard: string, { bridge, api, private: rules }: GuardSettings): ProgramValues => ({
   guard,
   bridge,
   gateway_bridge: GATEWAY_BRIDGE,
   api_port: API_PORT,
+  guards_api: api ? 'yes' : '',
+  private: privateTableOf(guard),
+  ...Object.fromEntries(
+    Object.entries(PRIVATE_LISTS).map(([key, name]) => [
+      name,
+      rules?.[key as keyof typeof PRIVATE_LISTS].join(' ') ?? '',
+    ]),
+  ),
 });
 
 /** Returns the functions of the guard's program, for probes and steps. @param guard see {@link GuardLayout.name} */
-export const guardFunctions = (guard: string, bridge: string): string =>
-  assignments(valuesOf(guard, bridge)) + RULES + HOLD;
+export const guardFunctions = (guard: string, settings: GuardSettings): string =>
+  assignments(valuesOf(guard, settings)) + RULES + PRIVATE + HOLD;
+
+const FIREWALLS =
+  'firewalld.service ufw.service nftables.service iptables.service netfilter-persistent.service';
+const DOCKER = 'docker.service snap.docker.dockerd.service';
+
+const BEFORE_DOCKER = `Description=Keep other machines from Consul's HTTP API on Docker's bridge
+After=network-online.target remote-fs.target
+After=${FIREWALLS}
+Before=${DOCKER}`;
+
+/** A program of the host can listen on a private port, so these rules precede the network, and the service runs until the very end. */
+const BEFORE_NETWORK = `Description=Keep other machines from the private ports of a Consul cluster
+DefaultDependencies=no
+After=local-fs.target systemd-modules-load.service
+After=${FIREWALLS}
+Wants=network-pre.target
+Before=network-pre.target ${DOCKER}`;
 
 /**
  * Returns the service. It sets the rules before Docker starts, and then watches them: firewalld flushes iptables when it reloads or stops,
  * and nftables.service every table, without an event to wait for. Stopping it leaves the rules, because the agent may keep running.
  */
-function serviceOf({ script }: GuardLayout): string {
+function serviceOf({ script }: GuardLayout, hasPrivate: boolean): string {
   const run = `/bin/sh ${unitQuote(script)}`;
+  const wait = hasPrivate ? `\nExecStartPost=${run} --wait` : '';
   return `# Written by Raftyard.
 [Unit]
-Description=Keep other machines from Consul's HTTP API on Docker's bridge
-After=network-online.target remote-fs.target
-After=firewalld.service ufw.service nftables.service iptables.service netfilter-persistent.service
-Before=docker.service snap.docker.dockerd.service
+${hasPrivate ? BEFORE_NETWORK : BEFORE_DOCKER}
 
 [Service]
 ExecStartPre=${run}
-ExecStart=${run} --watch
+ExecStart=${run} --watch${wait}
 Restart=always
 RestartSec=${WATCH_SECONDS}
 
@@ -88,11 +132,11 @@ WantedBy=multi-user.target docker.service
 /** Returns the script that sets the guard, and the systemd service that runs it before Docker starts. */
 export function guardFiles(
   places: GuardLayout,
-  bridge: string,
+  settings: GuardSettings,
 ): readonly [script: DesiredFile, service: DesiredFile] {
-  const values = { ...valuesOf(places.name, bridge), watch_seconds: WATCH_SECONDS };
+  const values = { ...valuesOf(places.name, settings), watch_seconds: WATCH_SECONDS };
   return [
-    { path: places.script, mode: 0o755, content: programText(GUARD, values, [RULES, HOLD]) },
-    { path: places.service, mode: 0o644, content: serviceOf(places) },
+    { path: places.script, mode: 0o755, content: programText(GUARD, values, [RULES, PRIVATE, HOLD]) },
+    { path: places.service, mode: 0o644, content: serviceOf(places, settings.private !== undefined) },
   ];
 }

@@ -1,6 +1,7 @@
 import { bridgeAddress, bridgeOn } from '../../../desired/discovered.js';
 import type { AgentListeners } from '../../../desired/types.js';
 import type { DesiredPart, Placement } from '../../contract/desired.js';
+import { desiredPrivatePorts } from './private-ports.js';
 
 function httpListeners({ topology, host, found }: Placement): AgentListeners {
   const none = { settings: {}, options: [], env: [] };
@@ -12,8 +13,13 @@ function httpListeners({ topology, host, found }: Placement): AgentListeners {
 }
 
 export const containerApiDesired: DesiredPart = {
-  onNode: ({ topology, host, found }) =>
-    topology.api === 'containers' ? { containerApi: { bridge: bridgeOn(host, found) } } : {},
+  onNode(placement) {
+    const { topology, host, found } = placement;
+    return {
+      ...(topology.api === 'containers' && { containerApi: { bridge: bridgeOn(host, found) } }),
+      ...(topology.privatePorts && { privatePorts: desiredPrivatePorts(placement) }),
+    };
+  },
   listeners: httpListeners,
   image: null,
   containerLabel: null,

@@ -1,7 +1,10 @@
-/** Rules of the document for `api: containers`. */
+/** Rules of the document for `api: containers` and `privatePorts`. */
+
 import { msg } from '../../../text/message.js';
 import type { Draft } from '../../../topology/draft.js';
+import { fields, list } from '../../../topology/lenient.js';
 import type { Report } from '../../../topology/report.js';
+import { coversPort, isLoopback } from '../../../values/index.js';
 import { neededFor } from '../../../versions/index.js';
 import type { DocumentPart } from '../../contract/document.js';
 
@@ -26,7 +29,25 @@ export function checkContainerApi({ api, image, secure }: Draft, report: Report)
     );
 }
 
+/** Refuses the port of a login. A login to this computer's loopback is forwarded, so only the plan knows that host's own port. */
+function checkPrivatePorts(value: unknown, { hosts }: Draft, report: Report): void {
+  const direct = hosts.filter(({ address = '' }) => address !== 'localhost' && !isLoopback(address));
+  const logins = [...new Set(direct.map(({ port }) => port))];
+  for (const [index, entry] of list(fields(value)['privatePorts']).entries()) {
+    const port = logins.find((one) => coversPort([String(entry)], one));
+    if (port !== undefined)
+      report.add(
+        'private-ssh-port',
+        ['privatePorts', index],
+        msg`${String(port)} is the port of SSH: if it were private, nobody could log in to the hosts`,
+      );
+  }
+}
+
 export const containerApiDocument: DocumentPart = {
-  check: (_value, draft, report) => checkContainerApi(draft, report),
+  check(value, draft, report) {
+    checkContainerApi(draft, report);
+    checkPrivatePorts(value, draft, report);
+  },
   hostLists: null,
 };

@@ -1,15 +1,15 @@
-/** The variables and tasks with which the playbook installs the guard of `api: containers`. */
+/** The variables and tasks with which the playbook installs the guard. */
 import { baseName } from '../../../desired/paths.js';
 import type { DesiredNode } from '../../../desired/types.js';
 import { probeTask, type Task } from '../../../export/ansible/tasks.js';
 import { folder, octal } from '../../../export/nodes.js';
 import { literal } from '../../../export/yaml.js';
 import { guardLayout } from '../desired/guard.js';
-import { guardFilesOf } from './files.js';
+import { guardFilesOf, needsGuard } from './files.js';
 
-/** Returns a host's variables for {@link API_GUARD}; none without `api: containers`. */
+/** Returns a host's variables for {@link API_GUARD}; none without a guard. */
 export function guardVariables(node: DesiredNode): Record<string, unknown> {
-  if (node.containerApi === undefined) return {};
+  if (!needsGuard(node)) return {};
   const { script, unit } = guardLayout(node.clusterId, node.workdir);
   return {
     raftyard_guard_script: literal(script),

@@ -1,36 +1,56 @@
-/** The container API in planning. */
+/** The container API and the private ports in planning. */
 
+import { CONSUL_ENTRY } from '../../../topology/private-ports.js';
+import type { Topology } from '../../../topology/types.js';
 import type { PlanPart } from '../../contract/plan.js';
 import { containerApiIssues } from './issues.js';
+import { admitAddresses, removeGuard } from './leaving.js';
 import { containerApiRules, guardNeed } from './need.js';
 import { finishContainerApi } from './phase.js';
-import { addGuard, addGuardRemoval } from './steps.js';
+import { privatePortIssues } from './private-issues.js';
+import { installedOn } from './private-rules.js';
+import { addGuard } from './steps.js';
+
+const withConsulPrivate = (topology: Topology, isPrivate: boolean): Topology =>
+  isPrivate ? { ...topology, privatePorts: [CONSUL_ENTRY] } : topology;
 
 export const containerApiPlan: PlanPart = {
   discover: (_topology, { containerApi }) =>
     containerApi?.bridge === undefined ? {} : { bridge: containerApi.bridge.interface },
   hostChecks: null,
-  hostIssues: containerApiIssues,
+  hostIssues: (host, stays) => [...containerApiIssues(host, stays), ...privatePortIssues(host)],
   foreignFiles: null,
   firewallRules: containerApiRules,
   hostState: null,
   prepareHost: (host, { flushesFirewall }) => {
     const guard = guardNeed(host, flushesFirewall);
+    const { first, before } = guard ?? {};
     return {
-      changes: guard.kind === 'on',
-      addSteps: (lane) => addGuard(lane, host.facts, guard),
-      deferred: () => (guard.kind === 'none' ? {} : { guard }),
+      changes: before !== undefined,
+      addSteps: (lane) => first && before && addGuard(lane, host.facts, first, { before }),
+      deferred: () => (guard === undefined ? {} : { guard }),
     };
   },
+  admitAddresses,
   beforeAgents: null,
-  phase: finishContainerApi,
+  phase: (builder, draft, tokens) => finishContainerApi(builder, draft, tokens !== null),
   purposes: null,
   overlappingTokens: null,
   beforeNodeLeaves: null,
   beforeDestroy: null,
-  removeContainers: null,
-  removeFromHost: (lane, facts) => addGuardRemoval(lane, facts),
-  forTwin: null,
-  twinBefore: null,
+  removeContainers: (lane, facts) => {
+    const { state, changeable } = facts.workdir;
+    // An earlier destroy has deleted the host state, and kept private ports.
+    if (state === undefined && changeable === undefined && installedOn(facts)?.consul.length === 0)
+      removeGuard(lane, facts);
+  },
+  removeFromHost: removeGuard,
+  forTwin: ({ privatePorts, ...topology }) =>
+    withConsulPrivate(topology, privatePorts?.includes(CONSUL_ENTRY) === true),
+  twinBefore: ({ privatePorts: _, ...topology }, running) =>
+    withConsulPrivate(
+      topology,
+      running.some(({ host }) => (installedOn(host)?.consul.length ?? 0) > 0),
+    ),
   onTwinHosts: null,
 };

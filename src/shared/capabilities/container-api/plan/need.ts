@@ -1,5 +1,7 @@
-/** Computes the changes that enable or disable `api: containers` on a host. Pure. */
+/** Computes the changes that a host's guard and firewall need. Pure. */
 
+import { DEFAULT_BRIDGE } from '../../../desired/discovered.js';
+import type { DesiredFile, GuardSettings } from '../../../desired/types.js';
 import { sha256Hex } from '../../../digest.js';
 import type { GuardNeed } from '../../../plan/capability-data/container-api.js';
 import { digestAt } from '../../../plan/host/files.js';
@@ -7,33 +9,65 @@ import { isOpenable } from '../../../shell/firewall.js';
 import type { OnHost, PlannedHost } from '../../contract/plan.js';
 import { bridgeRules, firewalldRule } from '../desired/firewall.js';
 import { guardFiles, guardLayout, guardPaths } from '../desired/guard.js';
+import { firstRules, installedOn, lastRules } from './private-rules.js';
+import { stateOfGuard } from './wording.js';
 
 /** Returns whether a host has any part of the cluster's guard. */
-export const hasGuard = ({ node, facts }: OnHost): boolean =>
-  facts.containerApi?.guard === 'set' ||
-  guardPaths(node.clusterId, node.workdir).some((path) => digestAt(facts, path) !== undefined);
+export function hasGuard({ node, facts }: OnHost): boolean {
+  if (facts.containerApi?.private?.foreign !== undefined) return false;
+  return (
+    facts.containerApi?.guard === 'set' ||
+    guardPaths(node.clusterId, node.workdir).some((path) => digestAt(facts, path) !== undefined)
+  );
+}
+
+export const bridgeOf = ({ node, facts }: OnHost): string =>
+  (node.containerApi ?? node.privatePorts)?.bridge ?? facts.containerApi?.bridge?.interface ?? DEFAULT_BRIDGE;
+
+/** Returns the files of a guard. Without systemd, it has only the script. */
+export function filesOf({ node, facts }: OnHost, settings: GuardSettings): readonly DesiredFile[] {
+  const [script, service] = guardFiles(guardLayout(node.clusterId, node.workdir), settings);
+  return facts.systemd ? [script, service] : [script];
+}
+
+/** Returns whether the host has the rules of a guard, and a service that keeps them. */
+function isInForce({ node, facts }: OnHost, settings: GuardSettings): boolean {
+  const { guard, watched, private: privatePorts } = facts.containerApi ?? {};
+  const isEnabled = digestAt(facts, guardLayout(node.clusterId, node.workdir).link) !== undefined;
+  return (
+    (!facts.systemd || (isEnabled && watched === true)) &&
+    (!settings.api || guard === 'set') &&
+    (settings.private === undefined || privatePorts?.state === 'set')
+  );
+}
 
 /**
- * Returns the changes that a host's guard needs. An adopted container gets no guard, because Raftyard does not control its listen
- * addresses.
+ * Returns the changes that a host's guard needs; undefined if it has none and needs none. The API of an adopted container gets no rules,
+ * because Raftyard does not control its listen addresses.
  * @param flushed the plan starts or stops a firewall there, which may flush the rules
  */
-export function guardNeed(input: PlannedHost, flushed: boolean): GuardNeed {
+export function guardNeed(input: PlannedHost, flushed: boolean): GuardNeed | undefined {
   const { node, facts, adopted } = input;
-  if (adopted) return { kind: 'none' };
-  if (node.containerApi === undefined) return hasGuard(input) ? { kind: 'off' } : { kind: 'none' };
-  const guard = facts.containerApi?.guard ?? 'missing';
-  if (guard === 'impossible') return { kind: 'none' };
-  const places = guardLayout(node.clusterId, node.workdir);
-  const [script, service] = guardFiles(places, node.containerApi.bridge);
-  const files = (facts.systemd ? [script, service] : [script]).filter(
+  const installed = installedOn(facts);
+  const hadApi = installed?.api ?? hasGuard(input);
+  const isImpossible = facts.containerApi?.guard === 'impossible';
+  const api = adopted ? hadApi : node.containerApi !== undefined && !isImpossible;
+  const bridge = bridgeOf(input);
+  const rules = lastRules(input);
+  if (rules === undefined && installed === undefined && (adopted || (node.containerApi && isImpossible)))
+    return undefined;
+  if (rules === undefined && !api) return hasGuard(input) ? { first: undefined, last: undefined } : undefined;
+  // The agent listens on the bridge until it is recreated.
+  const first = { bridge, api: api || hadApi, private: rules && firstRules(input, rules) };
+  const isOutdated = filesOf(input, first).some(
     ({ path, content }) => digestAt(facts, path) !== sha256Hex(content),
   );
-  const disabled =
-    facts.systemd && (digestAt(facts, places.link) === undefined || facts.containerApi?.watched !== true);
-  return files.length > 0 || disabled || flushed || guard !== 'set'
-    ? { kind: 'on', files }
-    : { kind: 'none' };
+  const isChanged = isOutdated || flushed || !isInForce(input, first);
+  return {
+    first,
+    ...(isChanged && { before: stateOfGuard(facts, first, isOutdated) }),
+    last: { bridge, api, private: rules },
+  };
 }
 
 /** Returns the rules that let containers through the host's firewall to the API. */

@@ -1,14 +1,18 @@
-/** The planning phase of `api: containers` that follows the agents. The guard itself is set while a host is prepared. */
+/** The planning phase of the guard that follows the agents. The guard itself is set while a host is prepared. */
 
 import type { PlanBuilder } from '../../../plan/builder.js';
 import type { Draft } from '../../../plan/draft.js';
 import { nodeWorkOf } from '../../../plan/draft.js';
 import { traitsOf } from '../../../plan/step-kinds.js';
 import { msg } from '../../../text/index.js';
+import { addNarrowing } from './narrowing.js';
 import { addApiCheck, addGuardRemoval } from './steps.js';
 
-/** Checks the API of agents that start or get a guard, and removes the guard from hosts whose agents no longer listen on the bridge. */
-export function finishContainerApi(builder: PlanBuilder, draft: Draft): void {
+/**
+ * Checks the API of agents that start or get a guard, and gives each host the guard that the document asks for.
+ * @param isLed every datacenter has a leader, or is new
+ */
+export function finishContainerApi(builder: PlanBuilder, draft: Draft, isLed: boolean): void {
   const settled = builder.before('closing');
   const changed = new Set(
     draft.steps.flatMap((step) =>
@@ -19,10 +23,11 @@ export function finishContainerApi(builder: PlanBuilder, draft: Draft): void {
     // Without a leader, the agent keeps its former addresses.
     if (held !== undefined) continue;
     const address = node.containerApi === undefined ? undefined : facts.containerApi?.bridge?.address;
-    if (guard?.kind === 'off') addGuardRemoval(builder.lane(node), facts, settled);
+    if (guard !== undefined && guard.last === undefined) addGuardRemoval(builder.lane(node), facts, settled);
     else if (address !== undefined && changed.has(node.host) && facts.workdir.state?.adopted !== true)
       addApiCheck(builder.lane(node), address, settled);
   }
+  addNarrowing(builder, draft, settled, isLed);
   if (draft.topology.api === 'containers' && draft.rollOut.active.has('acl'))
     builder.issue({
       severity: 'warning',

@@ -1,8 +1,9 @@
-/** Steps of `api: containers`. The guard is set before an agent listens on the bridge, and removed after it has stopped listening there. */
+/** Steps of the guard. It is set before an agent listens on the bridge, and removed after it has stopped listening there. */
 
 import { API_PORT } from '../../../consul/index.js';
+import type { DesiredFile, GuardSettings } from '../../../desired/types.js';
+import { sha256Hex } from '../../../digest.js';
 import type { Lane } from '../../../plan/builder.js';
-import type { GuardNeed } from '../../../plan/capability-data/container-api.js';
 import { addFileStep } from '../../../plan/host/file-step.js';
 import { digestAt } from '../../../plan/host/files.js';
 import { commandLine } from '../../../shell/quote.js';
@@ -10,32 +11,57 @@ import { type Message, msg } from '../../../text/index.js';
 import { endpoint } from '../../../values/index.js';
 import type { OnHost } from '../../contract/plan.js';
 import { guardLayout } from '../desired/guard.js';
-import { hasGuard } from './need.js';
+import { filesOf, hasGuard } from './need.js';
+import { installedOn } from './private-rules.js';
+import { effectOf } from './wording.js';
 
-function stateOfGuard({ containerApi }: OnHost['facts'], isOutdated: boolean): Message {
-  if (containerApi?.guard !== 'set') return msg`the drop rule for port ${API_PORT} is missing or incomplete`;
-  return isOutdated && containerApi.watched === true
-    ? msg`another version of the script keeps the drop rule for port ${API_PORT}`
-    : msg`the drop rule for port ${API_PORT} may not persist`;
+type Facts = OnHost['facts'];
+
+/** Returns the digest that a file of the guard has after the steps so far. */
+function digestNow({ builder, node }: Lane, facts: Facts, path: string): string | undefined {
+  const written = builder
+    .stepsOn(node.host)
+    .flatMap(({ action }) => (action.kind === 'file' && action.path === path ? action.content : []));
+  const last = written.at(-1);
+  return last === undefined ? digestAt(facts, path) : sha256Hex(last);
 }
 
-/** Adds the steps that write the guard's files and set its rules, if the host needs them. */
-export function addGuard(lane: Lane, facts: OnHost['facts'], need: GuardNeed): void {
-  if (need.kind !== 'on') return;
-  const { name, script, unit } = guardLayout(lane.node.clusterId, lane.node.workdir);
-  for (const file of need.files) addFileStep(lane, facts, file);
-  lane.add(
+/** Returns the files of a guard that differ from those that the host has after the steps so far. */
+export const outdatedFiles = (lane: Lane, facts: Facts, settings: GuardSettings): DesiredFile[] =>
+  filesOf({ node: lane.node, facts }, settings).filter(
+    ({ path, content }) => digestNow(lane, facts, path) !== sha256Hex(content),
+  );
+
+/** Adds the steps that write a guard's files and set its rules, and returns the ID of the last. */
+export function addGuard(
+  lane: Lane,
+  facts: Facts,
+  settings: GuardSettings,
+  { before, needs = [] }: { readonly before: Message; readonly needs?: readonly string[] },
+): string {
+  const { host, clusterId, workdir } = lane.node;
+  const { name, script, unit } = guardLayout(clusterId, workdir);
+  for (const file of outdatedFiles(lane, facts, settings)) addFileStep(lane, facts, file, needs);
+  const hasOwnPorts = (settings.private?.ports.length ?? 0) > 0;
+  return lane.add(
     { kind: 'api-guard', on: true, guard: name, script, ...(facts.systemd ? { unit } : {}) },
     {
-      title: msg`Block API access from other machines on ${lane.node.host}`,
-      before: stateOfGuard(facts, need.files.length > 0),
-      after: msg`port ${API_PORT} accepts connections from this host and its containers only`,
+      title:
+        settings.private === undefined
+          ? msg`Block API access from other machines on ${host}`
+          : msg`Keep ports private on ${host}`,
+      before,
+      after: effectOf(settings),
+      ...(hasOwnPorts && {
+        note: msg`Open connections stay. Other machines can no longer reach any container at its own address.`,
+      }),
       needsRoot: true,
+      needs,
       commands: [
         commandLine(['sh', script]),
         ...(facts.systemd ? [`systemctl enable ${unit}`, `systemctl restart ${unit}`] : []),
       ],
-      undo: msg`destroy removes it`,
+      undo: hasOwnPorts ? msg`remove the ports from privatePorts` : msg`destroy removes it`,
     },
   );
 }
@@ -44,15 +70,19 @@ export function addGuard(lane: Lane, facts: OnHost['facts'], need: GuardNeed): v
  * Adds the steps that remove the guard, if the host has one. The files are removed last, so that the next plan can detect an interrupted
  * removal.
  */
-export function addGuardRemoval(lane: Lane, facts: OnHost['facts'], needs: readonly string[] = []): void {
+export function addGuardRemoval(lane: Lane, facts: Facts, needs: readonly string[] = []): void {
   const { node } = lane;
   if (!hasGuard({ node, facts })) return;
   const { name, script, unit, service } = guardLayout(node.clusterId, node.workdir);
+  const installed = installedOn(facts);
   lane.add(
     { kind: 'api-guard', on: false, guard: name, script, ...(facts.systemd ? { unit } : {}) },
     {
-      title: msg`Remove the drop rule for the API from ${node.host}`,
-      before: msg`port ${API_PORT} accepts connections from this host and its containers only`,
+      title:
+        installed === undefined
+          ? msg`Remove the drop rule for the API from ${node.host}`
+          : msg`Remove the rules for private ports from ${node.host}`,
+      before: effectOf({ api: installed?.api ?? true, private: installed }),
       after: msg`restored to its original state`,
       needsRoot: true,
       needs,
@@ -63,7 +93,7 @@ export function addGuardRemoval(lane: Lane, facts: OnHost['facts'], needs: reado
     },
   );
   for (const path of [service, script]) {
-    const sha256 = digestAt(facts, path);
+    const sha256 = digestNow(lane, facts, path);
     if (sha256 === undefined) continue;
     lane.add(
       { kind: 'file-remove', path, directory: false, sha256 },

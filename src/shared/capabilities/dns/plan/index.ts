@@ -63,6 +63,7 @@ export const dnsPlan: PlanPart = {
       }),
     };
   },
+  admitAddresses: null,
   beforeAgents: addEarlySteps,
   phase: (builder, draft) => {
     for (const issue of [...resolverNotes(draft), ...optInNotes(draft)]) builder.issue(issue);

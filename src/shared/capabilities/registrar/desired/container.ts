@@ -24,13 +24,20 @@ import { REGISTRAR_LABEL, registrarName, registrarPaths } from './paths.js';
 /** Returns the options with which a node's containers are mapped to services. */
 export function mappingOptions(
   topology: Topology,
-  { node, advertise }: Pick<DesiredNode, 'node' | 'advertise'>,
+  {
+    node,
+    advertise,
+    wanAddress = advertise,
+    localAddress,
+  }: Pick<DesiredNode, 'node' | 'advertise' | 'localAddress'> & { readonly wanAddress?: string },
 ): MappingOptions {
   // Without a registrar, `containers` shows what one would register.
   const { services, variables, fastChecks, checkOutput } = registrarSettingsOf(topology);
   return {
     node,
     address: canonicalAddress(advertise),
+    ...(localAddress === undefined ? {} : { checkAddress: localAddress }),
+    ...(topology.wanServices && wanAddress !== advertise && { wanAddress: canonicalAddress(wanAddress) }),
     ...(services === undefined ? {} : { allowedNames: services }),
     ...(variables === false && { labelsOnly: true }),
     ...(fastChecks === true && { fastChecks }),

@@ -1,5 +1,6 @@
 /** The registrar in the desired state. */
 
+import { defined } from '../../../values/defined.js';
 import type { DesiredPart } from '../../contract/desired.js';
 import { CONTAINER_META } from '../labels/ownership.js';
 import { REGISTRAR_POLICY_PREFIX, registrarAcls, registrarToken } from './acl.js';
@@ -7,7 +8,7 @@ import { registrarImage } from './image.js';
 import { REGISTRAR_LABEL } from './paths.js';
 
 export const registrarDesired: DesiredPart = {
-  onNode: null,
+  onNode: ({ host, found }) => defined({ localAddress: found?.get(host.name)?.localAddress }),
   listeners: null,
   image: registrarImage,
   containerLabel: REGISTRAR_LABEL,

@@ -67,12 +67,13 @@ export const checkType = (settings: PortSettings): string | undefined =>
 /** Returns the fields of the check of {@link checkType}. */
 function probe(
   settings: PortSettings,
-  { address, port }: Reached,
-  { fastChecks, checkOutput }: MappingOptions,
+  reached: Reached,
+  { fastChecks, checkOutput, address: advertised, checkAddress = advertised }: MappingOptions,
 ): Omit<CheckDefinition, 'CheckID'> | undefined {
   const value = (name: string): string | undefined => settings.get(`check_${name}`)?.value;
   const isOn = (name: string): boolean => !/^(false|0|no|)$/i.test(value(name) ?? '');
-  const target = `${address.includes(':') ? `[${address}]` : address}:${port}`;
+  const address = reached.address === advertised ? checkAddress : reached.address;
+  const target = `${address.includes(':') ? `[${address}]` : address}:${reached.port}`;
   // The kernel accepts connections for a hung process, so a TCP check would gain nothing.
   const fast = fastChecks && checkType(settings) !== 'tcp' ? FAST_CHECK : undefined;
   const timeout = value('timeout') ?? fast;

@@ -104,6 +104,7 @@ function mapPort(
   const tags = serviceTags(routed, settings.get('tags')?.key);
   if ('code' in tags) return { reasons: [tags] };
 
+  const { wanAddress } = options;
   const { meta, reasons } = serviceMeta(settings);
   const adapted = withCatalogNames(tags.tags, subject.container, name);
   const service: ServiceDefinition = {
@@ -111,6 +112,9 @@ function mapPort(
     Name: name,
     Address: reached.address,
     Port: reached.port,
+    ...(wanAddress === undefined || reached.wanPort === undefined
+      ? {}
+      : { TaggedAddresses: { wan: { Address: wanAddress, Port: reached.wanPort } } }),
     Tags: port.protocol === 'tcp' ? adapted : [...new Set([...adapted, port.protocol])],
     Meta: { ...meta, [CONTAINER_META]: subject.id },
     Checks: serviceChecks(id, settings, target, subject.health, options),

@@ -24,15 +24,17 @@ const isLocal = (address: string): boolean => /^(127\.|169\.254\.|::1$|fe80:)/i.
  */
 function choose(
   bindings: readonly PortBinding[],
-  advertised: string,
+  { address: advertised, wanAddress }: Pick<HostOptions, 'address' | 'wanAddress'>,
   isBridged: (address: string) => boolean,
 ): ContainerPort['reached'] {
   const bound = bindings
     .map(({ HostIp = '', HostPort }) => ({ address: HostIp, port: Number(HostPort) }))
     .sort((a, b) => a.port - b.port || (a.address < b.address ? -1 : 1));
-  const covering = ['', advertised, advertised.includes(':') ? '::' : '0.0.0.0'];
-  const direct = bound.find(({ address }) => covering.includes(address));
-  if (direct !== undefined) return { address: advertised, port: direct.port };
+  const portOn = (own: string): number | undefined =>
+    bound.find(({ address }) => ['', own, own.includes(':') ? '::' : '0.0.0.0'].includes(address))?.port;
+  const port = portOn(advertised);
+  const wanPort = wanAddress === undefined ? undefined : portOn(wanAddress);
+  if (port !== undefined) return { address: advertised, port, ...(wanPort === undefined ? {} : { wanPort }) };
   const specific = bound.filter(({ address }) => address !== '::' && address !== '0.0.0.0');
   const other = specific.find(({ address }) => !isLocal(address) && !isBridged(address));
   return other ?? (specific.length < bound.length ? 'port-other-family' : 'port-local');
@@ -102,8 +104,9 @@ export function publishedPorts(
   container: InspectedContainer,
   all: readonly InspectedContainer[],
   own: readonly NamedPort[],
-  { address: advertised, isBridged }: Pick<HostOptions, 'address' | 'isBridged'>,
+  options: Pick<HostOptions, 'address' | 'wanAddress' | 'isBridged'>,
 ): ContainerPort[] {
+  const { address: advertised, wanAddress, isBridged } = options;
   const owner = networkOwner(container, all);
   const gateways = Object.values(owner?.NetworkSettings?.Networks ?? {}).map((network) => network?.Gateway);
   const verdicts = new Map<string, boolean>();
@@ -117,14 +120,18 @@ export function publishedPorts(
     owner?.HostConfig?.NetworkMode === 'host'
       ? [...new Map(own.map((port) => [portText(port), port])).values()].map((port) => ({
           ...port,
-          reached: { address: advertised, port: port.number },
+          reached: {
+            address: advertised,
+            port: port.number,
+            ...(wanAddress === undefined ? {} : { wanPort: port.number }),
+          },
         }))
       : Object.entries(owner?.NetworkSettings?.Ports ?? {})
           .flatMap(([text, bindings]) => {
             const bound = (bindings ?? []).filter(({ HostPort }) => Number(HostPort) > 0);
             return bound.length === 0
               ? []
-              : [{ ...parsePort(text), reached: choose(bound, advertised, isInternal) }];
+              : [{ ...parsePort(text), reached: choose(bound, options, isInternal) }];
           })
           .filter((port) => owner === container || own.some(({ number }) => number === port.number));
   return ports

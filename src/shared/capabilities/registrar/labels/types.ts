@@ -53,6 +53,8 @@ export interface ContainerPort {
 export interface Reached {
   readonly address: string;
   readonly port: number;
+  /** The port on the node's WAN address, if it is published there. */
+  readonly wanPort?: number;
 }
 
 export type NamedPort = Pick<ContainerPort, 'number' | 'protocol'>;
@@ -62,6 +64,10 @@ export interface MappingOptions {
   readonly node: string;
   /** The node's advertise address, an IP address. */
   readonly address: string;
+  /** Set behind NAT: the host's own address, at which the agent checks what is registered with `address`. */
+  readonly checkAddress?: string;
+  /** Set if other datacenters get this address for the services that are published on it. */
+  readonly wanAddress?: string;
   /** The only service names that containers may claim; absent: any name. */
   readonly allowedNames?: readonly string[];
   /** Set if environment variables do not count. */
@@ -107,6 +113,7 @@ export interface ServiceDefinition {
   readonly Name: string;
   readonly Address: string;
   readonly Port: number;
+  readonly TaggedAddresses?: { readonly wan: { readonly Address: string; readonly Port: number } };
   readonly Tags: readonly string[];
   readonly Meta: Readonly<Record<string, string>>;
   readonly Checks: readonly CheckDefinition[];

@@ -1,4 +1,5 @@
 /** The containers of a cluster's hosts with their services, as `raftyard containers` and the window show them. */
+import type { Reach } from '../../../probes/reach.js';
 import type { Message, Text } from '../../../text/index.js';
 
 /** A service instance defined by a container's labels. */
@@ -14,6 +15,10 @@ export interface ContainerService {
   readonly checkCount?: number;
   /** Present if it is `critical` only because it is in maintenance. */
   readonly maintenance?: true;
+  /** Who can reach it, as far as its host can tell; absent if nothing listens on its port. */
+  readonly reach?: Reach;
+  /** Its ports on the host that are not private. */
+  readonly openPorts?: readonly number[];
 }
 
 export type ShownStatus = ContainerService['status'] | 'none' | 'maintenance';

@@ -1,18 +1,37 @@
 /** The registrar in planning. */
 
+import { isGuestInterface } from '../../../features/inventory/advertise.js';
+import { hasAddress } from '../../../plan/cluster/addresses.js';
+import type { ReachableFacts } from '../../../plan/facts.js';
+import type { Topology } from '../../../topology/types.js';
+import { defined } from '../../../values/defined.js';
+import { ipFamily, isLoopback } from '../../../values/index.js';
 import type { PlanPart } from '../../contract/plan.js';
 import { addRegistrars } from './phase.js';
 import { addRegistrarRemoval } from './removal.js';
 import { withDefaultRegistrarImage, withPresentRegistrar } from './twin.js';
 
+/** Returns the address from which a host behind NAT reaches the others. Without hairpin NAT, it cannot reach its own advertise address. */
+function localAddressOf({ hosts }: Topology, facts: ReachableFacts): string | undefined {
+  const advertise = hosts.find(({ name }) => name === facts.host)?.advertise ?? '';
+  if (isLoopback(advertise) || hasAddress(facts, advertise)) return undefined;
+  const own = facts.addresses.flatMap(({ address, interface: name }) =>
+    ipFamily(address) === ipFamily(advertise) && !isGuestInterface(name) ? address : [],
+  );
+  const sources = new Set(Object.values(facts.sourceTowards));
+  return own.find((address) => sources.has(address)) ?? own[0];
+}
+
 export const registrarPlan: PlanPart = {
-  discover: null,
+  discover: (topology, facts) =>
+    topology.registerContainers ? defined({ localAddress: localAddressOf(topology, facts) }) : {},
   hostChecks: null,
   hostIssues: null,
   foreignFiles: null,
   firewallRules: null,
   hostState: null,
   prepareHost: null,
+  admitAddresses: null,
   beforeAgents: null,
   phase: (builder, draft, tokens) => {
     // Without a leader, the registrars stay as they are.

@@ -26,6 +26,7 @@ export const scheduledSnapshotsPlan: PlanPart = {
     const changes = timer.kind !== 'none';
     return { changes, addSteps: null, deferred: () => (changes ? { timer } : {}) };
   },
+  admitAddresses: null,
   beforeAgents: addSparing,
   phase: (builder, draft, tokens) => addTimers(builder, nodeWorkOf(draft), tokens),
   purposes: null,

@@ -1,0 +1,74 @@
+/** Reads the rules of private ports from a host's packet filter. The script needs the shell function `lines`. */
+
+import { groupBy } from '../../shared/group-by.js';
+import type { RulesInForce } from '../../shared/probes/reach.js';
+import { withoutHostPrefix } from '../../shared/values/index.js';
+import type { Sections } from '../host/script-sections.js';
+
+/** Only the unit of a guard with private ports has the option `--wait`. A host without one needs no root. */
+export const PRIVATE_PORTS_SCRIPT = `if grep -qs -e ' --wait$' /etc/systemd/system/raftyard-api-guard-*.service; then
+  [ "$(id -u)" = 0 ] || echo private-unread=yes
+  for table in $(nft list tables 2>/dev/null | sed -n 's/^table inet \\(raftyard_private_[0-9A-Za-z_]*\\)$/\\1/p'); do
+    lines private-nft "$(nft -nn list table inet "$table" | sed "s/^/$table /")"
+  done
+  lines private-iptables "$(iptables -w 1 -t mangle -S 2>/dev/null | grep raftyard_private_)"
+  if [ -e /proc/net/if_inet6 ]; then
+    lines private-ip6tables "$(echo none; ip6tables -w 1 -t mangle -S 2>/dev/null | grep raftyard_private_)"
+  fi
+fi`;
+
+const matches = (lines: readonly string[], pattern: RegExp): string[] => [
+  ...new Set(lines.flatMap((line) => pattern.exec(line)?.[1] ?? [])),
+];
+
+const isNamed = (name: string): boolean => name !== 'lo' && !/[*+]$/.test(name);
+
+/** Returns the rules of one table; none if they lack the rule that drops. */
+function ofNft(lines: readonly string[]): RulesInForce[] {
+  if (!lines.some((line) => /^\S+\s+drop\b/.test(line))) return [];
+  const bridges = matches(lines, /oifname "([^"]+)" jump/);
+  return [
+    {
+      ports: matches(lines, /tcp dport ([\d-]+) jump/),
+      admitted: matches(lines, / saddr (\S+) accept/),
+      bridges: bridges.filter(isNamed),
+      closesRoutes: bridges.length > 0,
+    },
+  ];
+}
+
+const isComplete = (lines: readonly string[]): boolean =>
+  [/^-A PREROUTING /, /^-A \S+_s -m comment .* -j DROP$/].every((rule) =>
+    lines.some((line) => rule.test(line)),
+  );
+
+/** @param ofIpv6 undefined if the host has no IPv6 */
+function ofIptables(lines: readonly string[], ofIpv6: readonly string[] | undefined): RulesInForce[] {
+  const families = ofIpv6 === undefined ? [lines] : [lines, ofIpv6];
+  if (!families.every(isComplete)) return [];
+  const bridges = matches(lines, / -o (\S+) .* -j \S+_s$/);
+  return [
+    {
+      ports: matches(lines, / -p tcp .*--dport ([\d:]+)/).map((entry) => entry.replace(':', '-')),
+      admitted: matches(families.flat(), / -s (\S+) /).map(withoutHostPrefix),
+      bridges: bridges.filter(isNamed),
+      closesRoutes:
+        bridges.length > 0 && families.every((own) => own.some((line) => line.startsWith('-A FORWARD '))),
+    },
+  ];
+}
+
+const byCluster = (lines: readonly string[] = []) =>
+  groupBy(lines, (line) => /raftyard_private_(\w{8})/.exec(line)?.[1] ?? '');
+
+/** Returns the rules of each cluster that has some on the host; undefined if only root can read them. */
+export function parsePrivatePorts(all: Sections): RulesInForce[] | undefined {
+  if (all.has('private-unread')) return undefined;
+  const ofIpv6 = all.has('private-ip6tables') ? byCluster(all.get('private-ip6tables')) : undefined;
+  return [
+    ...[...byCluster(all.get('private-nft')).values()].flatMap(ofNft),
+    ...[...byCluster(all.get('private-iptables'))].flatMap(([cluster, lines]) =>
+      ofIptables(lines, ofIpv6 && (ofIpv6.get(cluster) ?? [])),
+    ),
+  ];
+}

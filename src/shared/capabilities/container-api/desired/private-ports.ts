@@ -1,0 +1,54 @@
+/** The private ports that a document asks for, and the addresses that it admits to them. */
+
+import { AGENT_DNS_PORT } from '../../../consul/index.js';
+import { bridgeOn } from '../../../desired/discovered.js';
+import type { DesiredPrivatePorts } from '../../../desired/types.js';
+import { oncePer } from '../../../memo.js';
+import { allNodes, wanAddress } from '../../../topology/create.js';
+import { portOf } from '../../../topology/listen.js';
+import { CONSUL_ENTRY } from '../../../topology/private-ports.js';
+import type { Topology } from '../../../topology/types.js';
+import {
+  canonicalAddress,
+  coversPort,
+  insideOf,
+  subtractPorts,
+  withoutHostPrefix,
+} from '../../../values/index.js';
+import type { Placement } from '../../contract/desired.js';
+
+/** RPC, LAN gossip, WAN gossip and DNS. A client has the same, so that a change of its role changes no rule. */
+const AGENT_PORTS = ['8300-8302', String(AGENT_DNS_PORT)];
+
+const clusterOf = oncePer((topology: Topology): Pick<DesiredPrivatePorts, 'admitted' | 'members'> => {
+  const { networks = [] } = topology;
+  const isInside = insideOf(networks);
+  const hosts = allNodes(topology).map(({ host }) => host);
+  const addresses = hosts.flatMap((host) => [host.advertise, wanAddress(host)]).map(canonicalAddress);
+  return {
+    admitted: [
+      ...new Set([...networks.map(withoutHostPrefix), ...addresses.filter((one) => !isInside(one))]),
+    ].sort(),
+    // With networks, a new client must change no other host.
+    members: hosts.map(({ name, address }) =>
+      networks.length > 0 ? { host: name } : { host: name, login: address },
+    ),
+  };
+});
+
+/** A range that includes one of the agents' ports counts as `consul` too, because only those are tested before they close. */
+export function desiredPrivatePorts({ topology, host, family, found }: Placement): DesiredPrivatePorts {
+  const entries = topology.privatePorts ?? [];
+  const hasConsul =
+    entries.includes(CONSUL_ENTRY) ||
+    [8300, 8301, 8302, AGENT_DNS_PORT].some((port) => coversPort(entries, port));
+  const listed = topology.dns === undefined ? (host.listen?.dns ?? []).map(portOf) : [];
+  const otherDns = [...listed, ...(family.family === 'progrium' ? [53] : [])].map(String);
+  const consul = hasConsul ? [...new Set([...AGENT_PORTS, ...otherDns])] : [];
+  return {
+    bridge: bridgeOn(host, found),
+    consul,
+    ports: subtractPorts(entries, consul),
+    ...clusterOf(topology),
+  };
+}

@@ -1,0 +1,167 @@
+/** Issues of `privatePorts` on a host. Pure. */
+
+import type { PrivateRules } from '../../../desired/types.js';
+import type { ListenerFacts, ReachableFacts } from '../../../plan/facts.js';
+import type { PlanIssue } from '../../../plan/types.js';
+import { isGeneratedBridge } from '../../../shell/bridge-rules.js';
+import { firstOf, type Message, msg } from '../../../text/index.js';
+import { coversPort, isLoopback, isPrivateAddress, subtractPorts } from '../../../values/index.js';
+import type { PlannedHost } from '../../contract/plan.js';
+import { guardLayout, removalCommands, WATCH_SECONDS } from '../desired/guard.js';
+import { installedOn, lastRules, obstacleOn } from './private-rules.js';
+
+type Finding = Omit<PlanIssue, 'host'>;
+
+const SHOWN = 10;
+
+const outward = ({ listeners }: ReachableFacts): ListenerFacts[] =>
+  listeners.filter(({ address }) => !isLoopback(address));
+
+/** Returns the containers and programs that use some of these ports, each with its port. The agent does not count. */
+export function usersOf(facts: ReachableFacts, entries: readonly string[]): string[] {
+  const overlaps = (entry: string): boolean => subtractPorts([entry], entries).join() !== entry;
+  const containers = (facts.containerApi?.private?.published ?? []).flatMap(({ container, ports }) =>
+    ports.filter(overlaps).map((port) => `${container} (${port})`),
+  );
+  const programs = outward(facts)
+    .filter(
+      ({ port, process = '' }) =>
+        coversPort(entries, port) && !['consul', 'docker-proxy', 'dockerd'].includes(process),
+    )
+    .map(({ port, process = '?' }) => `${process} (${port})`);
+  return [...new Set([...containers, ...programs])].sort();
+}
+
+/** The sockets of sshd on loopback only forward ports, such as those of X11 from 6010 on. */
+function sshPort(facts: ReachableFacts, entries: readonly string[]): Finding | undefined {
+  const listening = outward(facts).flatMap(({ port, process = '' }) =>
+    /^(sshd|dropbear)/.test(process) ? port : [],
+  );
+  const port = [facts.containerApi?.private?.sshPort ?? 0, ...listening].find((one) =>
+    coversPort(entries, one),
+  );
+  if (port === undefined) return undefined;
+  return {
+    severity: 'blocker',
+    code: 'private-ssh-port',
+    message: msg`${String(port)} is the port of SSH: if it were private, nobody could log in to the hosts`,
+    hint: msg`Remove it from privatePorts.`,
+  };
+}
+
+const unguarded = (ports: readonly string[], reason: Message): Finding =>
+  ports.length === 0
+    ? {
+        severity: 'note',
+        code: 'private-unguarded',
+        message: msg`Consul’s ports are not private, because ${reason}`,
+      }
+    : {
+        severity: 'blocker',
+        code: 'private-unguarded',
+        message: msg`These ports cannot be private, because ${reason}: ${ports}`,
+        hint: msg`Correct that, or remove the ports from privatePorts.`,
+      };
+
+/** Names what other machines can no longer reach. */
+function closing(facts: ReachableFacts, rules: PrivateRules): Finding | undefined {
+  const { consul = [], ports = [] } = installedOn(facts) ?? {};
+  const users = usersOf(facts, subtractPorts([...rules.consul, ...rules.ports], [...consul, ...ports]));
+  if (users.length === 0) return undefined;
+  return {
+    severity: 'warning',
+    code: 'private-ports',
+    message: msg`Only the cluster’s hosts and their containers will reach ${firstOf(users, SHOWN)}`,
+  };
+}
+
+function opening(facts: ReachableFacts, rules: PrivateRules | undefined): Finding | undefined {
+  const users = usersOf(facts, subtractPorts(installedOn(facts)?.ports ?? [], rules?.ports ?? []));
+  if (users.length === 0) return undefined;
+  return {
+    severity: 'confirm',
+    code: 'private-opened',
+    message: msg`No longer private, so any machine that reaches the host may connect: ${firstOf(users, SHOWN)}`,
+    hint: msg`To prevent that, keep these ports in privatePorts.`,
+  };
+}
+
+function toNetworks(facts: ReachableFacts, { ports, admitted }: PrivateRules): Finding | undefined {
+  const networks = admitted.filter((one) => one.includes('/'));
+  const installed = installedOn(facts);
+  const isNew =
+    subtractPorts(ports, installed?.ports ?? []).length > 0 ||
+    networks.some((one) => !installed?.admitted.includes(one));
+  if (ports.length === 0 || networks.length === 0 || !isNew) return undefined;
+  return {
+    severity: 'confirm',
+    code: 'private-networks',
+    message: msg`Every machine in ${networks} can reach these private ports: ${ports}`,
+    hint: msg`To admit only the cluster’s hosts, remove networks from the document.`,
+  };
+}
+
+/** Containers with public addresses are meant to be reached there, which the rules of a user's port prevent. */
+function routed(facts: ReachableFacts, rules: PrivateRules, bridge: string): Finding | undefined {
+  if (rules.ports.length === 0 || (installedOn(facts)?.ports.length ?? 0) > 0) return undefined;
+  const bridges = facts.addresses
+    .filter(({ address }) => !isPrivateAddress(address))
+    .map((one) => one.interface)
+    .filter((name) => name === bridge || isGeneratedBridge(name) || rules.bridges.includes(name));
+  if (bridges.length === 0) return undefined;
+  return {
+    severity: 'confirm',
+    code: 'private-routed',
+    message: msg`The containers on ${[...new Set(bridges)]} have public addresses, at which other machines will no longer reach them`,
+    hint: msg`Use the host’s address and a published port instead.`,
+  };
+}
+
+function lostAtReload(facts: ReachableFacts, { ports }: PrivateRules): Finding | undefined {
+  if (facts.containerApi?.atReload !== 'lost') return undefined;
+  return {
+    severity: ports.length > 0 ? 'warning' : 'note',
+    code: 'api-reload-gap',
+    message: msg`A reload of the firewall can open the private ports for up to ${WATCH_SECONDS} seconds`,
+    hint: msg`A rule that survives needs Linux 5.12, nftables 0.9.9, and an nftables.conf that is not a saved ruleset.`,
+  };
+}
+
+/** Replacing the script that another cluster has left would open its ports at the next boot. */
+function leftByOther({ node, facts }: PlannedHost): Finding | undefined {
+  const foreign = facts.containerApi?.private?.foreign;
+  if (foreign === undefined || (node.containerApi ?? node.privatePorts) === undefined) return undefined;
+  const layout = guardLayout(foreign.cluster, node.workdir);
+  return {
+    severity: 'conflict',
+    code: 'private-kept',
+    message: msg`${layout.script} belongs to another cluster, and keeps these ports private: ${foreign.ports}`,
+    hint: msg`Choose another working directory. Or stop what uses these ports, and run this as root: ${removalCommands(layout).join('; ')}`,
+  };
+}
+
+function findings(input: PlannedHost): readonly (Finding | undefined)[] {
+  const { node, facts } = input;
+  const wanted = node.privatePorts;
+  const rules = lastRules(input);
+  if (wanted === undefined) return [opening(facts, undefined)];
+  if (rules === undefined) {
+    const obstacle = obstacleOn(input, wanted.bridge);
+    return [obstacle && unguarded(wanted.ports, obstacle), opening(facts, undefined)];
+  }
+  return [
+    sshPort(facts, [...rules.consul, ...rules.ports]) ?? closing(facts, rules),
+    opening(facts, rules),
+    toNetworks(facts, rules),
+    routed(facts, rules, wanted.bridge),
+    lostAtReload(facts, rules),
+  ];
+}
+
+/** Returns the issues of a host's private ports; none if Docker cannot be used there. */
+export function privatePortIssues(input: PlannedHost): PlanIssue[] {
+  if (input.facts.docker === undefined) return [];
+  return [leftByOther(input), ...findings(input)].flatMap((found) =>
+    found === undefined ? [] : { ...found, host: input.node.host },
+  );
+}

@@ -1,0 +1,33 @@
+/** Describes a guard in the steps of a plan. */
+
+import { API_PORT } from '../../../consul/index.js';
+import type { GuardSettings } from '../../../desired/types.js';
+import type { ReachableFacts } from '../../../plan/facts.js';
+import { firstOf, joinReasons, type Message, msg } from '../../../text/index.js';
+import { installedOn } from './private-rules.js';
+
+const API_GUARDED = msg`port ${API_PORT} accepts connections from this host and its containers only`;
+
+/** Returns what a guard does. */
+export function effectOf({ api, private: rules }: Omit<GuardSettings, 'bridge'>): Message {
+  const ports = [...(rules?.consul ?? []), ...(rules?.ports ?? [])];
+  if (rules === undefined || ports.length === 0) return api ? API_GUARDED : msg`no port is private`;
+  const closed = msg`only this host, its containers and ${firstOf(rules.admitted)} reach the ports ${ports}`;
+  return api ? msg`${joinReasons([closed, API_GUARDED])}` : closed;
+}
+
+/** Returns how a host's guard differs from a wanted one. */
+export function stateOfGuard(facts: ReachableFacts, wanted: GuardSettings, isOutdated: boolean): Message {
+  const { guard, watched, private: privatePorts } = facts.containerApi ?? {};
+  const installed = installedOn(facts);
+  if (installed !== undefined && privatePorts?.state !== 'set')
+    return msg`the rules for the private ports are missing or incomplete`;
+  if (wanted.api && guard !== 'set') return msg`the drop rule for port ${API_PORT} is missing or incomplete`;
+  if (installed !== undefined && watched !== true)
+    return msg`the rules for the private ports may not persist`;
+  if (installed !== undefined) return effectOf({ api: installed.api, private: installed });
+  if (wanted.private !== undefined) return msg`no port is private`;
+  return isOutdated && watched === true
+    ? msg`another version of the script keeps the drop rule for port ${API_PORT}`
+    : msg`the drop rule for port ${API_PORT} may not persist`;
+}

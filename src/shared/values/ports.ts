@@ -1,0 +1,31 @@
+/** Lists of ports, whose entries are written `5432` or `6000-6099`. */
+
+type Range = readonly [first: number, last: number];
+
+/** Returns the first and last port of an entry; undefined if it is none. */
+export function portRange(entry: string): Range | undefined {
+  const [, from, to = from] = /^([1-9]\d{0,4})(?:-([1-9]\d{0,4}))?$/.exec(entry) ?? [];
+  const [first, last] = [Number(from), Number(to)];
+  return first <= last && last <= 65_535 ? [first, last] : undefined;
+}
+
+const rangesOf = (entries: readonly string[]): Range[] =>
+  entries.map(portRange).filter((range) => range !== undefined);
+
+const entryOf = ([first, last]: Range): string => (first === last ? String(first) : `${first}-${last}`);
+
+export const coversPort = (entries: readonly string[], port: number): boolean =>
+  rangesOf(entries).some(([first, last]) => first <= port && port <= last);
+
+/** Returns the entries without the ports of others, which may split them. */
+export function subtractPorts(entries: readonly string[], others: readonly string[]): string[] {
+  let ranges = rangesOf(entries);
+  for (const [from, to] of rangesOf(others))
+    ranges = ranges
+      .flatMap(([first, last]): Range[] => [
+        [first, Math.min(last, from - 1)],
+        [Math.max(first, to + 1), last],
+      ])
+      .filter(([first, last]) => first <= last);
+  return ranges.map(entryOf);
+}

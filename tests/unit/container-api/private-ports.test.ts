@@ -1,0 +1,239 @@
+/** Private ports in documents, plans and exports. */
+import { describe, expect, it } from 'vitest';
+import { guardFiles, guardLayout } from '../../../src/shared/capabilities/container-api/desired/guard.js';
+import type { PrivateRules } from '../../../src/shared/desired/types.js';
+import { sha256Hex } from '../../../src/shared/digest.js';
+import { exportTopology } from '../../../src/shared/export/index.js';
+import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
+import type { PrivatePortFacts } from '../../../src/shared/plan/capability-data/container-api.js';
+import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
+import { changeCount, planApply } from '../../../src/shared/plan/index.js';
+import type { Plan } from '../../../src/shared/plan/types.js';
+import { english } from '../../../src/shared/text/index.js';
+import { readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
+import { fromTemplate } from '../../../src/shared/topology/templates.js';
+import type { Topology } from '../../../src/shared/topology/types.js';
+import { bareFacts } from '../plan/fixture.js';
+import { onEach } from '../plan/moving.js';
+import { deployed, runsAfter, servers, stepsOfKind, withAgents, withNodes } from '../plan/six-hosts.js';
+
+const open = servers(3);
+const closed: Topology = { ...open, privatePorts: ['consul', '6379'] };
+const places = guardLayout(open.id, open.workdir);
+const RULES: PrivateRules = {
+  consul: ['8300-8302', '8600'],
+  ports: ['6379'],
+  admitted: ['192.0.2.1', '192.0.2.2', '192.0.2.3'],
+  bridges: [],
+};
+const REDIS = { published: [{ container: 'redis', ports: ['6379'] }] };
+
+const withGuard = (
+  facts: Facts,
+  found: Partial<PrivatePortFacts> = {},
+  change: Partial<ReachableFacts> = {},
+) =>
+  onEach(facts, (host) => ({
+    ...host,
+    containerApi: {
+      bridgeTrusted: true,
+      guard: 'missing',
+      watched: found.installed !== undefined,
+      private: { state: 'missing', bridges: [], ...found },
+    },
+    ...change,
+  }));
+
+/** The hosts after an apply of `closed`. */
+function applied(found: Partial<PrivatePortFacts> = {}): Facts {
+  const [script, service] = guardFiles(places, { bridge: 'docker0', api: false, private: RULES });
+  const files = [script, service, { ...service, path: places.link }].map(({ path, mode, content }) => ({
+    path,
+    mode,
+    sha256: sha256Hex(content),
+  }));
+  const running = deployed(open);
+  const guarded = withGuard(running, { state: 'set', installed: { ...RULES, api: false }, ...found });
+  return onEach(guarded, (host) =>
+    host.agent === undefined
+      ? (withGuard(running)[host.host] ?? host)
+      : { ...host, workdir: { ...host.workdir, files: [...host.workdir.files, ...files] } },
+  );
+}
+
+/** Returns the values of a list in each script that a plan writes on a host. */
+const written = (plan: Plan, list: string, on = 'docker01'): string[] =>
+  plan.steps.flatMap(({ host, action }) =>
+    host === on && action.kind === 'file' && action.path === places.script
+      ? (new RegExp(`^${list}='?([^'\n]*)`, 'm').exec(action.content)?.[1] ?? '?')
+      : [],
+  );
+
+const issuesOf = ({ issues }: Plan): string[] =>
+  issues.flatMap(({ host = 'docker01', severity, code }) =>
+    host === 'docker01' && /^(private-|api-reload)/.test(code) ? `${severity} ${code}` : [],
+  );
+
+describe('in a document', () => {
+  const read = (value: string) => readTopology(`${serialiseTopology(open)}privatePorts: ${value}\n`);
+
+  it('are Consul’s in a new one, with a comment', () => {
+    const text = fromTemplate('three', { name: 'shop', addresses: RULES.admitted });
+    expect(text).toMatch(/^privatePorts: \[consul\] # Only the cluster/m);
+  });
+
+  it('are written as they were read', () => {
+    const { topology } = read('[consul, 5432, "5432", 6000-6099]');
+    expect(topology?.privatePorts).toEqual(['consul', '5432', '6000-6099']);
+    expect(readTopology(serialiseTopology(topology ?? open)).topology).toEqual(topology);
+  });
+
+  it.each([
+    ...['0', '65536', '9-1', '80/tcp', '"80:80"', 'redis', '1.5', 'null', '"1; id"'].map((entry) => [
+      entry,
+      'bad-private-port',
+    ]),
+    ['22', 'private-ssh-port'],
+    ['1-1024', 'private-ssh-port'],
+  ])('refuse %s', (entry, code) => {
+    const errors = read(`[${entry}]`).findings.filter(({ severity }) => severity === 'error');
+    expect(errors.map((one) => one.code)).toEqual([code]);
+  });
+});
+
+describe('in a plan', () => {
+  it('are set before the first agent starts, without a trial, and then need no change', () => {
+    const plan = planApply(closed, withGuard(bareFacts(closed)));
+    expect(runsAfter(plan, stepsOfKind(plan, 'container-run')[0], stepsOfKind(plan, 'api-guard')[0])).toBe(
+      true,
+    );
+    expect(written(plan, 'consul_ports')).toEqual(['8300-8302 8600']);
+    expect(stepsOfKind(plan, 'private-trial')).toEqual([]);
+    expect(changeCount(planApply(closed, applied()))).toBe(0);
+  });
+
+  it('close Consul’s on one running server at a time, each after its trial, and restart no agent', () => {
+    const plan = planApply(closed, withGuard(deployed(open)));
+    expect(written(plan, 'consul_ports')).toEqual(['', '8300-8302 8600']);
+    expect(written(plan, 'user_ports')).toEqual(['6379', '6379']);
+    const trials = stepsOfKind(plan, 'private-trial');
+    const order = trials.flatMap((trial) => [
+      trial,
+      stepsOfKind(plan, 'api-guard').findLast(({ host }) => host === trial.host),
+    ]);
+    expect(order.slice(1).map((step, index) => runsAfter(plan, step, order[index]))).toEqual(
+      Array(5).fill(true),
+    );
+    expect(stepsOfKind(plan, 'container-replace', 'container-restart')).toEqual([]);
+  });
+
+  it('admit a joining host everywhere before its agent starts', () => {
+    const larger = withNodes(closed, (nodes) => [
+      ...nodes,
+      { ...(nodes[1] as (typeof nodes)[number]), name: 'node4', host: 'docker04', role: 'client' },
+    ]);
+    const plan = planApply(larger, applied());
+    const [start] = stepsOfKind(plan, 'container-run');
+    expect(stepsOfKind(plan, 'api-guard').map((step) => runsAfter(plan, start, step))).toEqual(
+      Array(4).fill(true),
+    );
+  });
+
+  it('admit a changed address first, and remove the old one last', () => {
+    const hosts = closed.hosts.map((host) =>
+      host.name === 'docker03' ? { ...host, address: '192.0.2.33', advertise: '192.0.2.33' } : host,
+    );
+    const facts = onEach(applied(), (host) =>
+      host.host === 'docker03'
+        ? {
+            ...host,
+            addresses: [{ interface: 'eth0', address: '192.0.2.33', private: false }],
+            sourceTowards: {},
+          }
+        : host,
+    );
+    const plan = planApply({ ...closed, hosts }, facts);
+    expect(written(plan, 'admitted')).toEqual([
+      '192.0.2.1 192.0.2.2 192.0.2.3 192.0.2.33',
+      '192.0.2.1 192.0.2.2 192.0.2.33',
+    ]);
+    const [first, last] = stepsOfKind(plan, 'api-guard').filter(({ host }) => host === 'docker01');
+    const [leave, replace] = stepsOfKind(plan, 'leave', 'container-replace');
+    expect(leave?.action).toMatchObject({ kind: 'leave', address: '192.0.2.3' });
+    expect([runsAfter(plan, replace, first), runsAfter(plan, last, replace)]).toEqual([true, true]);
+  });
+
+  it('admit an SSH address only if the host’s own interface has it', () => {
+    const hosts = closed.hosts.map((host, index) => ({ ...host, address: `198.51.100.${index + 1}` }));
+    const facts = onEach(withGuard(bareFacts(closed)), (host) =>
+      host.host === 'docker02'
+        ? {
+            ...host,
+            addresses: [...host.addresses, { interface: 'eth1', address: '198.51.100.2', private: false }],
+          }
+        : host,
+    );
+    expect(written(planApply({ ...closed, hosts }, facts), 'admitted')).toEqual([
+      '192.0.2.1 192.0.2.2 192.0.2.3 198.51.100.2',
+    ]);
+  });
+
+  const consulOnly = { ...open, privatePorts: ['consul'] };
+  const running = deployed(open);
+  const sshd = { protocol: 'tcp', address: '0.0.0.0', port: 6379, process: 'sshd' } as const;
+  const withStranger = withAgents(running, (agent) =>
+    agent.members === undefined
+      ? agent
+      : { ...agent, members: [...agent.members, { name: 'vm', address: '203.0.113.9', alive: true }] },
+  );
+  const flushed = onEach(withGuard(running), (host) => ({
+    ...host,
+    ...(host.containerApi && { containerApi: { ...host.containerApi, atReload: 'lost' } }),
+  }));
+  // biome-ignore format: one case per line
+  it.each<[string, Topology, Facts, string[]]>([
+    ['a container on a port', closed, withGuard(running, REDIS), ['warning private-ports']],
+    ['a second sshd', closed, withGuard(running, {}, { listeners: [sshd] }), ['blocker private-ssh-port']],
+    ['a forwarded login', closed, withGuard(running, { sshPort: 6379 }), ['blocker private-ssh-port']],
+    ['no packet filter', closed, withGuard(running, { state: 'impossible' }), ['blocker private-unguarded']],
+    ['no systemd', closed, withGuard(running, {}, { systemd: false }), ['blocker private-unguarded']],
+    ['no systemd, for Consul alone', consulOnly, withGuard(running, {}, { systemd: false }), ['note private-unguarded']],
+    ['networks', { ...closed, networks: ['192.0.2.0/24'] }, withGuard(running), ['confirm private-networks']],
+    ['networks, for Consul alone', { ...consulOnly, networks: ['192.0.2.0/24'] }, withGuard(running), []],
+    ['a firewall that flushes the rules', closed, flushed, ['warning api-reload-gap']],
+    ['a member that the document lacks', closed, withGuard(withStranger), ['blocker private-cut-off']],
+    ['a used port that opens', consulOnly, applied(REDIS), ['confirm private-opened']],
+  ])('report %s', (_, topology, facts, expected) => {
+    expect(issuesOf(planApply(topology, facts))).toEqual(expected);
+  });
+
+  it.each([
+    ['destroy', (facts: Facts) => planDestroy(closed, facts, { snapshot: false })],
+    [
+      'a removal',
+      (facts: Facts) =>
+        planApply(
+          withNodes(closed, (nodes) => nodes.slice(0, 2)),
+          facts,
+        ),
+    ],
+  ])('outlast %s while a container uses them', (_, planOn) => {
+    const kept = planOn(applied(REDIS));
+    expect(['consul_ports', 'user_ports'].map((list) => written(kept, list, 'docker03'))).toEqual([
+      [''],
+      ['6379'],
+    ]);
+    expect(english(kept.issues.find(({ code }) => code === 'private-kept')?.hint ?? '')).toContain(
+      '--remove',
+    );
+    const guards = stepsOfKind(planOn(applied()), 'api-guard').filter(({ host }) => host === 'docker03');
+    expect(guards.map(({ action }) => action)).toMatchObject([{ on: false }]);
+  });
+});
+
+it.each(['scripts', 'compose', 'config', 'ansible'] as const)('are in the export %s', (format) => {
+  const script = exportTopology(closed, format).find(({ path }) => /docker01\/.*guard\.sh$/.test(path));
+  expect(script?.content).toBe(
+    guardFiles(places, { bridge: 'docker0', api: false, private: RULES })[0].content,
+  );
+});

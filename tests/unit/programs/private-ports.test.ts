@@ -1,0 +1,109 @@
+/** The decisions of the guard's program about private ports, and what the probe reads from its rules. */
+import { describe, expect, it } from 'vitest';
+import { parsePrivatePorts } from '../../../src/main/probes/private-ports.js';
+import { guardFiles, guardLayout } from '../../../src/shared/capabilities/container-api/desired/guard.js';
+import type { PrivateRules } from '../../../src/shared/desired/types.js';
+import { POSIX_SHELLS, type Shell, StubbedHost } from './stubbed-host.js';
+
+const LAYOUT = guardLayout('0a1b2c3d-0000-4000-8000-000000000000', '/opt/consul');
+const RULES: PrivateRules = {
+  consul: ['8300-8302'],
+  ports: ['6379'],
+  admitted: ['192.0.2.1', '2001:db8::1'],
+  bridges: ['shop0'],
+};
+
+/** Keeps the rules of the private ports' table in a file. */
+const NFT = `case $* in
+  *raftyard_api*) exit 1 ;;
+  *list*) cat /run/nft ;;
+  '-f -') sed -n 's/^add rule inet [^ ]* [a-z]* //p' >/run/nft ;;
+  delete*) rm /run/nft ;;
+esac`;
+
+const tables = (file: string): string => `case $4:$5 in
+  -S:) cat ${file}.jump ${file}; true ;;
+  -S:raftyard_private*) [ -e ${file} ] ;;
+  -C:*) grep -qs -e "-A $5 " ${file}.jump ;;
+  -I:*) shift 4; echo "-A $*" >>${file}.jump ;;
+  -D:*) rm ${file}.jump ;;
+  *) exit 1 ;;
+esac`;
+const restore = (file: string): string => `grep ^-A >${file} || rm ${file}`;
+
+type Stubs = Record<string, string | null>;
+const NO_NFT = { nft: null };
+
+function hostWith(shell: Shell, stubs: Stubs) {
+  const host = new StubbedHost(shell);
+  const install = (rules: PrivateRules | undefined): void =>
+    host.write(
+      LAYOUT.script,
+      guardFiles(LAYOUT, { bridge: 'docker0', api: false, private: rules })[0].content,
+    );
+  install(RULES);
+  for (const path of ['/run/started', '/proc/net/if_inet6']) host.write(path, '');
+  host.stub({
+    nft: NFT,
+    iptables: tables('/run/v4'),
+    ip6tables: tables('/run/v6'),
+    'iptables-restore': restore('/run/v4'),
+    'ip6tables-restore': restore('/run/v6'),
+    ...stubs,
+  });
+  /** Returns the exit code, and the packet filters that have rules afterwards. */
+  const run = async (...args: string[]): Promise<string> => {
+    const { code } = await host.run(LAYOUT.script, args);
+    return [code, ...['nft', 'v4', 'v6'].filter((name) => host.read(`/run/${name}`) !== undefined)].join(' ');
+  };
+  const lines = (...names: string[]): string[] =>
+    names.flatMap((name) => (host.read(`/run/${name}`) ?? '').split('\n'));
+  return { host, install, run, lines };
+}
+
+describe.each(POSIX_SHELLS)('under %s, the private ports', (shell) => {
+  it.each<[string, Stubs, string]>([
+    ['nft', {}, 'nft'],
+    ['iptables', NO_NFT, 'v4 v6'],
+  ])('are set, replaced and removed with %s', async (_, stubs, filters) => {
+    const { install, run } = hostWith(shell, stubs);
+    expect(await run('--check')).toBe('1');
+    expect(await run()).toBe(`0 ${filters}`);
+    expect(await run('--check')).toBe(`0 ${filters}`);
+    install({ ...RULES, admitted: ['192.0.2.2', '2001:db8::1'] });
+    expect(await run('--check')).toBe(`1 ${filters}`);
+    await run();
+    expect(await run('--check')).toBe(`0 ${filters}`);
+    install(undefined);
+    expect(await run()).toBe('0');
+  });
+
+  it('fail if IPv6 would stay open', async () => {
+    expect(await hostWith(shell, { ...NO_NFT, 'ip6tables-restore': 'exit 1' }).run()).toBe('1 v4');
+  });
+
+  it('leave iptables when nft is installed', async () => {
+    const { host, install, run } = hostWith(shell, NO_NFT);
+    await run();
+    host.stub({ nft: NFT });
+    install({ ...RULES, ports: ['5432'] });
+    expect(await run()).toBe('0 nft');
+  });
+});
+
+it('counts the rules of iptables as in force only if both families have them', async () => {
+  const { run, lines } = hostWith('busybox', NO_NFT);
+  await run();
+  const read = (v6: string[]) =>
+    parsePrivatePorts(
+      new Map([
+        ['private-iptables', lines('v4.jump', 'v4')],
+        ['private-ip6tables', v6],
+      ]),
+    );
+  expect(read(lines('v6.jump', 'v6'))).toMatchObject([
+    { admitted: RULES.admitted, bridges: ['shop0', 'docker0', 'docker_gwbridge'], closesRoutes: true },
+  ]);
+  expect(read(lines('v6'))).toEqual([]);
+  expect(parsePrivatePorts(new Map([['private-unread', ['yes']]]))).toBeUndefined();
+});
