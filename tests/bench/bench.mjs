@@ -96,6 +96,12 @@ const PARTS = {
     backgroundPart(await hostsOf(3), rangeTopology(RANGE, { firewall: 'leave' }), rounds),
   resolver: async (hostsOf, _folder, rounds, rangeTopology) =>
     (await import('./lib/resolver.mjs')).resolverPart(await hostsOf(4), rounds, rangeTopology),
+  async 'private-ports'(hostsOf, _folder, rounds, rangeTopology) {
+    const hosts = await hostsOf(2);
+    const image = modernImage(hosts);
+    const text = rangeTopology(RANGE, { firewall: 'leave', servers: 1, clients: 1, image });
+    return (await import('./lib/private-ports.mjs')).privatePortsPart(hosts, text, image, rounds);
+  },
   'open-clusters': async (_hostsOf, folder, rounds) =>
     (await import('./lib/open-clusters.mjs')).openClustersPart(folder, rounds),
   async 'host-checks'(hostsOf, _folder, rounds) {

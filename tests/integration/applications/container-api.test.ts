@@ -1,5 +1,5 @@
 /** `api: containers` on real hosts: containers reach the agent, and another machine does not. */
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import type { ClusterSecrets } from '../../../src/main/engine/secrets/index.js';
 import { importCluster } from '../../../src/main/features/import/index.js';
 import { guardLayout } from '../../../src/shared/capabilities/container-api/desired/guard.js';
@@ -73,7 +73,7 @@ beforeAll(async () => {
 });
 afterAll(() => bareHosts(hosts));
 
-describe('a secured cluster', () => {
+more.describe('a secured cluster', () => {
   beforeEach(afterEarlierSteps);
   let topology: Topology;
   let secrets: ClusterSecrets;
@@ -100,7 +100,7 @@ describe('a secured cluster', () => {
     await at('firewall-cmd -q --remove-port=8500/tcp');
   });
 
-  more.it('sets the rule before Docker starts after a reboot', async () => {
+  it('sets the rule before Docker starts after a reboot', async () => {
     await rebooted();
     const time = async (unit: string, property: string): Promise<number> =>
       Number(await at(`systemctl show --value -p ${property}TimestampMonotonic ${unit}`));
@@ -112,7 +112,7 @@ describe('a secured cluster', () => {
     expect(await changesLeft(topology, secrets)).toBe(0);
   });
 
-  more.it('keeps other machines out while a reload of firewalld has flushed the rule', async () => {
+  it('keeps other machines out while a reload of firewalld has flushed the rule', async () => {
     const reload = 'firewall-cmd -q --reload && firewall-cmd -q --add-port=8500/tcp';
     expect(await fromOutsideAfter(reload)).toBe('closed');
     expect(
@@ -120,7 +120,7 @@ describe('a secured cluster', () => {
     ).not.toContain('api-reload-gap');
   });
 
-  more.it('sets it again after firewalld has flushed it', async () => {
+  it('sets it again after firewalld has flushed it', async () => {
     for (const command of ['firewall-cmd --reload', 'systemctl restart firewalld']) {
       await at(command);
       await until(`the rule after ${command}`, 30_000, isSet);
@@ -129,7 +129,7 @@ describe('a secured cluster', () => {
     }
   });
 
-  more.it('removes the rule when the setting is turned off, and sets it when it is turned on', async () => {
+  it('removes the rule when the setting is turned off, and sets it when it is turned on', async () => {
     const off: Topology = { ...topology, api: 'loopback' };
     expect((await applyTo(off, { secrets })).summary.failed).toEqual([]);
     expect(await guardTraces(hosts, HOST)).toBe('');

@@ -1,0 +1,204 @@
+/** Service discovery with two datacenters, behind NAT, with IPv6, and after the only server gets another address. */
+
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { openCluster } from '../../../src/main/engine/access/index.js';
+import { withReadToken } from '../../../src/main/engine/index.js';
+import type { ClusterSecrets } from '../../../src/main/engine/secrets/index.js';
+import { lookUpFrom } from '../../../src/main/features/lookup/path/trace.js';
+import { preparePracticeHosts } from '../../../src/main/range/capability-images.js';
+import { firstBroken } from '../../../src/shared/live/lookup-path.js';
+import { english } from '../../../src/shared/text/index.js';
+import { readTopology } from '../../../src/shared/topology/index.js';
+import type { Host, Node, Topology } from '../../../src/shared/topology/types.js';
+import { Relay } from '../../bench/lib/relay.mjs';
+import {
+  expectNoChange,
+  HOSTS,
+  ipv6Address,
+  onRented,
+  privateAddress,
+  publicAddress,
+  rentServers,
+} from '../rented.js';
+import { secretsFor } from '../secured.js';
+import { afterEarlierSteps, more } from '../steps.js';
+import {
+  applyTo,
+  bareHosts,
+  CONSUL,
+  firstNodes,
+  planFor,
+  rangeText,
+  SHORT_TIMERS,
+  STEADY_LEADER,
+  serverAndClient,
+  sharedContext,
+  statusOf,
+  until,
+} from '../support.js';
+
+const ROUND_TRIP_MS = 100;
+
+/** The default cluster on three hosts. */
+let base: Topology;
+let secrets: ClusterSecrets;
+
+async function apply(topology: Topology) {
+  const applied = await applyTo(topology, { secrets });
+  expect(applied.summary).toMatchObject({ result: 'done', failed: [] });
+  return applied;
+}
+
+async function expectSettled(topology: Topology): Promise<void> {
+  await until('a healthy cluster', 90_000, async () => {
+    expect((await statusOf(topology, secrets)).problems).toEqual([]);
+    return true;
+  });
+  await expectNoChange(topology, secrets);
+}
+
+const withHosts = (topology: Topology, change: (host: Host) => Partial<Host>): Topology => ({
+  ...topology,
+  hosts: topology.hosts.map((host) => ({ ...host, ...change(host) })),
+});
+
+/** Starts a web server with a check. It also calls others, and keeps Raftyard from restarting Docker. */
+const serve = (host: string, name: string, port: string): Promise<string> =>
+  onRented(
+    host,
+    `docker run -d --init --name ${name} --dns 172.17.0.1 -p ${port}:80 -l SERVICE_NAME=${name} -l SERVICE_CHECK_HTTP=/passwd --entrypoint httpd ${CONSUL} -f -p 80 -h /etc`,
+  );
+
+/** Waits until the container `app` on the first host gets this address for a name. */
+const untilResolved = (name: string, address: string): Promise<unknown> =>
+  until(`${name} at ${address}`, 60_000, async () =>
+    (await onRented('docker01', `docker exec app nslookup ${name} || true`)).includes(address),
+  );
+
+/** Returns what `lookup --from` says about the path from that container; empty if it works. */
+async function brokenHop(topology: Topology, name: string): Promise<string> {
+  const access = openCluster(topology, withReadToken(sharedContext(topology), secrets));
+  const { path } = await lookUpFrom(access, name, {}, { host: 'docker01', container: 'app' });
+  const hop = firstBroken(path?.hops ?? []);
+  return hop === undefined ? (path?.state ?? '') : `${english(hop.message)}. ${english(hop.next ?? '')}`;
+}
+
+async function startOver(): Promise<void> {
+  await bareHosts(base);
+  secrets = await secretsFor(base);
+  await serve('docker01', 'app', '8081');
+}
+
+more.describe('addresses', () => {
+  beforeAll(async () => {
+    const settings = `secure: { gossip: true, tls: true, acl: true }
+registerContainers: true
+dns: { containers: true, resolver: true }
+privatePorts: [consul, 8080-8089]
+`;
+    const { topology } = readTopology(rangeText({ defaults: 2, api: 'containers' }) + settings);
+    if (topology === undefined) throw new Error('the range has no valid document');
+    base = { ...topology, ...SHORT_TIMERS, ...STEADY_LEADER };
+    await Promise.all([rentServers(), preparePracticeHosts(base)]);
+  });
+  afterAll(() => bareHosts(base));
+
+  more.describe('of one server', () => {
+    beforeEach(startOver);
+    afterEach(() => bareHosts(base));
+
+    it('register a checked container behind NAT without hairpin', async () => {
+      const outside = publicAddress('docker01').replace(/\d+$/, '240');
+      const topology = withHosts(firstNodes(base, 1), () => ({ advertise: outside }));
+      await apply(topology);
+      await untilResolved('app.service.consul', outside);
+      await expectNoChange(topology, secrets);
+    });
+
+    it('work with IPv6 as far as the plan says', async () => {
+      const topology = withHosts(serverAndClient(base), ({ name }) => ({ advertise: ipv6Address(name) }));
+      const refused = await planFor(topology, { secrets: secrets.forPlan() }, secrets);
+      expect(refused.issues).toContainEqual(
+        expect.objectContaining({ code: 'ipv6-clients', severity: 'blocker' }),
+      );
+      const { plan } = await apply(firstNodes(topology, 1));
+      expect(plan.issues.map(({ code }) => code)).toContain('ipv6-containers');
+      await untilResolved('app.service.consul', ipv6Address('docker01'));
+      expect(await brokenHop(firstNodes(topology, 1), 'app.service.consul')).toContain(
+        'is an IPv6 address, but the container has none',
+      );
+    });
+
+    it('change for the only server, whose client follows it', async () => {
+      const before = serverAndClient(base);
+      await serve('docker02', 'web', '8080');
+      await apply(before);
+      const after = withHosts(before, ({ name }) =>
+        name === 'docker01' ? { advertise: privateAddress(name) } : {},
+      );
+      await apply(after);
+      await expectSettled(after);
+      await untilResolved('app.service.consul', privateAddress('docker01'));
+      await untilResolved('web.service.consul', publicAddress('docker02'));
+    }, 400_000);
+  });
+
+  more.describe('of a datacenter with its own private network', () => {
+    const relay = new Relay();
+    let topology: Topology;
+    beforeEach(afterEarlierSteps);
+    beforeAll(async () => {
+      await startOver();
+      await onRented('docker01', 'ip link set private0 down');
+      await serve('docker03', 'web', '8080');
+      await serve('docker02', 'inner', `${privateAddress('docker02')}:8082`);
+    });
+    afterAll(() => relay.close());
+
+    it('let its client join, although the hosts are far away', async () => {
+      await apply(firstNodes(base, 1));
+      const [first, server, client] = base.datacenters.flatMap(({ nodes }) => nodes) as [Node, Node, Node];
+      const ports = await Promise.all(base.hosts.map(({ ssh }) => relay.to(ssh.port)));
+      const datacenters = [
+        { name: 'dc1', nodes: [first] },
+        {
+          name: 'dc2',
+          nodes: [
+            { ...server, bootstrap: true },
+            { ...client, role: 'client' as const },
+          ],
+        },
+      ];
+      topology = withHosts({ ...base, datacenters }, ({ name }) =>
+        name === 'docker01' ? {} : { advertise: privateAddress(name), advertiseWan: publicAddress(name) },
+      );
+      relay.roundTripMs = ROUND_TRIP_MS;
+      await apply(
+        withHosts(topology, ({ name, ssh }) =>
+          name === 'docker01' ? {} : { ssh: { ...ssh, port: ports[HOSTS.indexOf(name)] ?? 0 } },
+        ),
+      );
+      await expectSettled(topology);
+    }, 400_000);
+
+    it('reach the other datacenter with wanServices, which lookup names', async () => {
+      await untilResolved('web.service.dc2.consul', privateAddress('docker03'));
+      expect(await brokenHop(topology, 'web.service.dc2.consul')).toContain('Set wanServices: true');
+      topology = { ...topology, wanServices: true };
+      const { plan } = await apply(topology);
+      expect(
+        plan.steps.flatMap(({ node, action }) => (action.kind === 'container-replace' ? node : [])),
+      ).toEqual(['node3']);
+      await untilResolved('web.service.dc2.consul', publicAddress('docker03'));
+      await untilResolved('node3.node.dc2.consul', publicAddress('docker03'));
+      expect(
+        await onRented(
+          'docker01',
+          'docker exec app timeout 5 wget -qO- http://web.service.dc2.consul:8080/passwd',
+        ),
+      ).toContain('root');
+      expect(await brokenHop(topology, 'web.service.dc2.consul')).toBe('ok');
+      expect(await brokenHop(topology, 'inner.service.dc2.consul')).toContain('Publish its port on');
+    }, 400_000);
+  });
+});

@@ -1,0 +1,359 @@
+/** The default cluster on rented servers: private ports against a stranger, and servers that get other addresses. */
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { listContainers } from '../../../src/main/capabilities/registrar/list.js';
+import type { ClusterSecrets } from '../../../src/main/engine/secrets/index.js';
+import { preparePracticeHosts } from '../../../src/main/range/capability-images.js';
+import {
+  guardLayout,
+  removalCommands,
+} from '../../../src/shared/capabilities/container-api/desired/guard.js';
+import { WRITE_TOKEN } from '../../../src/shared/desired/index.js';
+import { english } from '../../../src/shared/text/index.js';
+import { readTopology } from '../../../src/shared/topology/index.js';
+import type { Topology } from '../../../src/shared/topology/types.js';
+import { temporaryFolder } from '../../temporary.js';
+import { guardTraces, inContainer, onNewNetwork } from '../container-api.js';
+import { install } from '../packages.js';
+import {
+  ECHO_PORT,
+  expectNoChange,
+  HOSTS,
+  ipv6Address,
+  onRented,
+  privateAddress,
+  publicAddress,
+  reachedFrom,
+  rentServers,
+  Stranger,
+  type Target,
+} from '../rented.js';
+import { secretsFor } from '../secured.js';
+import { afterEarlierTests, more } from '../steps.js';
+import {
+  applyTo,
+  bareHosts,
+  CONSUL,
+  operationsOn,
+  RESTART_DOCKER,
+  raftyard,
+  range,
+  rangeText,
+  reboot,
+  runChange,
+  SHORT_TIMERS,
+  STEADY_LEADER,
+  statusOf,
+  until,
+} from '../support.js';
+
+/** The first has the private service, and the second calls it. */
+const [HOME, CALLER, THIRD] = ['docker01', 'docker02', 'docker03'];
+const [CACHE_PORT, WEB_PORT] = [6379, 8080];
+const PRIVATE_PORTS = ['consul', String(CACHE_PORT), '6000-6099'];
+const CACHE_ADDRESS = '172.29.0.9';
+
+let topology: Topology;
+let secrets: ClusterSecrets;
+let stranger: Stranger;
+
+const tcp = (address: string, port: number): Target => `tcp/${address}/${port}`;
+const udp = (address: string, port: number): Target => `udp/${address}/${port}`;
+
+const BY_IPV4 = [
+  ...[8300, 8301, 8302, 8600, CACHE_PORT, ECHO_PORT].map((port) => tcp(publicAddress(HOME), port)),
+  ...[8600, ECHO_PORT].map((port) => udp(publicAddress(HOME), port)),
+];
+/** The last is the container's own address, to which the stranger has a route. */
+const PRIVATE = [
+  ...BY_IPV4,
+  ...[CACHE_PORT, ECHO_PORT].map((port) => tcp(ipv6Address(HOME), port)),
+  udp(ipv6Address(HOME), ECHO_PORT),
+  tcp(CACHE_ADDRESS, 80),
+];
+const PUBLIC = [22, WEB_PORT].map((port) => tcp(publicAddress(HOME), port));
+
+const serve = (name: string, options: string): string =>
+  `docker run -d --init --restart always --name ${name} -l SERVICE_NAME=${name} -l SERVICE_CHECK_TCP=true -l SERVICE_CHECK_INTERVAL=2s ${options} --entrypoint httpd ${CONSUL} -f -p 80 -h /etc`;
+
+async function apply(change: Partial<Topology>) {
+  topology = { ...topology, ...change };
+  const applied = await applyTo(topology, { secrets });
+  expect(applied.summary).toMatchObject({ result: 'done', failed: [] });
+  return applied;
+}
+
+/** Waits until a container on another host reaches the private service by its name. */
+const untilCalled = (): Promise<unknown> =>
+  until('the private service', 90_000, async () => {
+    const request = `timeout 3 wget -qO- http://cache.service.consul:${CACHE_PORT}/passwd`;
+    return (await onRented(CALLER, `docker exec caller ${request} || true`)).includes('root');
+  });
+
+async function expectPrivate(): Promise<void> {
+  await untilCalled();
+  expect(await stranger.reaches([...PRIVATE, ...PUBLIC])).toEqual(PUBLIC.toSorted());
+  const { hosts } = await listContainers(operationsOn(topology, secrets), topology, {
+    signal: new AbortController().signal,
+    node: 'node1',
+  });
+  const services = hosts.flatMap(({ containers }) => containers.flatMap((one) => one.services));
+  expect(services.map(({ name, reach }) => `${name} ${reach}`)).toEqual(['cache cluster', 'web network']);
+}
+
+async function expectNoConnection(work: () => Promise<unknown>): Promise<void> {
+  const { reached, rounds } = await stranger.tryingDuring(PRIVATE, work);
+  expect(reached).toEqual([]);
+  expect(rounds).toBeGreaterThan(3);
+}
+
+async function untilHealthy(): Promise<void> {
+  await until('a healthy cluster', 120_000, async () => {
+    expect((await statusOf(topology, secrets)).problems).toEqual([]);
+    return true;
+  });
+}
+
+async function rebootHome(): Promise<void> {
+  await reboot(HOME);
+  await untilHealthy();
+  await untilCalled();
+}
+
+const advertising = (addressOf: (host: string) => string | undefined): Pick<Topology, 'hosts'> => ({
+  hosts: topology.hosts.map((host) => ({ ...host, advertise: addressOf(host.name) ?? host.advertise })),
+});
+
+/** Runs a request of Consul's API on a host, with the write token. */
+const curl = (path: string, options = ''): string =>
+  `curl -sf -m 5 -H 'X-Consul-Token: ${secrets.value(WRITE_TOKEN)}' ${options} "http://127.0.0.1:8500/v1/${path}"`;
+
+/** Writes keys through each host in turn while `work` runs, and expects every acknowledged one afterwards. */
+async function expectNoLostWrite(prefix: string, work: () => Promise<unknown>): Promise<void> {
+  const written: string[] = [];
+  let isOver = false;
+  const writing = (async () => {
+    for (let count = 0; !isOver; count++) {
+      const key = `${prefix}/${count}`;
+      const answer = await onRented(
+        HOSTS[count % 3] ?? HOME,
+        `sleep 0.5; ${curl(`kv/${key}`, '-X PUT -d x')} || true`,
+      );
+      if (answer === 'true') written.push(key);
+    }
+  })();
+  await work().finally(() => {
+    isOver = true;
+  });
+  await writing;
+  expect(written.length).toBeGreaterThan(0);
+  expect(JSON.parse(await onRented(HOME, curl(`kv/${prefix}?keys`)))).toEqual(
+    expect.arrayContaining(written),
+  );
+}
+
+/** Gives a host another private address, as DHCP may after a reboot. */
+const renumber = (host: string, from: string, to: string): Promise<string> =>
+  onRented(
+    host,
+    `ip addr del ${from}/24 dev private0; ip addr add ${to}/24 dev private0; docker restart -t 0 $(docker ps -q -f label=raftyard.cluster)`,
+  );
+
+const leased = (host: string, offset: number): string =>
+  privateAddress(host).replace(/\d+$/, (last) => String(Number(last) + offset));
+
+beforeEach(afterEarlierTests);
+beforeAll(async () => {
+  const settings =
+    'secure: { gossip: true, tls: true, acl: true }\nregisterContainers: true\ndns: { containers: true, resolver: true }\n';
+  const read = readTopology(rangeText({ defaults: 2, api: 'containers' }) + settings).topology;
+  if (read === undefined) throw new Error('the range has no valid document');
+  topology = { ...read, ...SHORT_TIMERS, ...STEADY_LEADER };
+  secrets = await secretsFor(topology);
+  await bareHosts(topology);
+  [stranger] = await Promise.all([Stranger.start(), rentServers(), preparePracticeHosts(topology)]);
+  // Docker tests once whether it can publish ports on IPv6.
+  await onRented(HOME, RESTART_DOCKER);
+  // Hosts with containers keep their Docker running.
+  await Promise.all([
+    onRented(
+      HOME,
+      `docker network create --subnet 172.29.0.0/24 shop; ${serve('cache', `--net shop --ip ${CACHE_ADDRESS} -p ${CACHE_PORT}:80`)}; ${serve('web', `-p ${WEB_PORT}:80`)}`,
+    ),
+    ...[CALLER, THIRD].map((host) =>
+      onRented(
+        host,
+        `docker run -d --init --restart always --name caller --dns 172.17.0.1 --entrypoint sleep ${CONSUL} 3000`,
+      ),
+    ),
+    stranger.run(`ip route add 172.16.0.0/12 via ${publicAddress(HOME)}`),
+  ]);
+});
+afterAll(async () => {
+  await bareHosts(topology);
+  await onRented(HOME, `docker network rm shop || true; ${RESTART_DOCKER}`);
+});
+
+it('finds the private network for init', async () => {
+  const file = join(temporaryFolder('raftyard-rented-'), 'rented.raftyard');
+  const logins = HOSTS.map((host) => `root@${publicAddress(host)}`);
+  const options = ['--identity', range.identity, '--accept-new-host-keys', '--out', file, '--json'];
+  const { stdout, stderr } = await raftyard('init', ...logins, '--private-network', ...options);
+  const { hosts = [] }: { hosts?: { address: string }[] } = JSON.parse(stdout);
+  expect(
+    hosts.map(({ address }) => address),
+    stdout + stderr,
+  ).toEqual(HOSTS.map(privateAddress));
+});
+
+describe('private ports', () => {
+  it('are open to a stranger without the key, but the API for containers is not', async () => {
+    await apply({});
+    await untilCalled();
+    expect(await inContainer(topology, HOME, 'catalog services')).toContain('cache');
+    expect(await onNewNetwork(topology, HOME, 'kv put a b')).toContain('Permission denied');
+    // Docker 28 closes the route by itself.
+    const open = PRIVATE.slice(0, -1);
+    expect(await stranger.reaches([...open, tcp('172.17.0.1', 8500)])).toEqual(open.toSorted());
+  });
+
+  more.it('stay as they were for Consul if a gateway changes the address of a member', async () => {
+    const gateway = publicAddress(THIRD).replace(/\d+$/, '240');
+    const rule = `POSTROUTING -t nat -d ${publicAddress(HOME)} -j SNAT --to ${gateway}`;
+    await onRented(THIRD, `ip addr add ${gateway}/32 dev eth0; iptables -I ${rule}`);
+    try {
+      const { summary } = await applyTo({ ...topology, privatePorts: PRIVATE_PORTS }, { secrets });
+      expect(JSON.stringify(summary.failed)).toContain(`the rules would block ${THIRD} → ${HOME} 8300/tcp`);
+      const [gossip, cache] = [tcp(publicAddress(HOME), 8301), tcp(publicAddress(HOME), CACHE_PORT)];
+      expect(await stranger.reaches([gossip, cache])).toEqual([gossip]);
+    } finally {
+      await onRented(THIRD, `iptables -D ${rule}; ip addr del ${gateway}/32 dev eth0`);
+    }
+    await apply({});
+  });
+
+  it('close to the stranger, and stay open to the hosts and their containers', async () => {
+    const { plan } = await apply({ privatePorts: PRIVATE_PORTS });
+    const named = plan.issues.find(({ code, host }) => code === 'private-ports' && host === HOME);
+    expect(english(named?.message ?? '')).toContain(`cache (${CACHE_PORT}), python3 (${ECHO_PORT})`);
+    await expectPrivate();
+    for (const [host, container] of [[HOME, 'web'], [HOME], [CALLER, 'caller'], [THIRD]] as const)
+      expect(await reachedFrom(host, BY_IPV4, container)).toEqual(BY_IPV4.toSorted());
+    await expectNoChange(topology, secrets);
+  });
+
+  it('hold during an update, a flush of the rules and a reboot', async () => {
+    await expectNoConnection(async () => {
+      await apply({ privatePorts: [...PRIVATE_PORTS, '5432'] });
+      await onRented(HOME, 'for program in iptables ip6tables; do $program -t mangle -F; done; sleep 1');
+      await rebootHome();
+    });
+    await expectPrivate();
+  });
+});
+
+const FIREWALLS = [
+  {
+    name: 'firewalld',
+    packages: [],
+    start: 'systemctl enable --now firewalld; until firewall-cmd -q --state; do sleep 1; done',
+    open: `firewall-cmd -q --permanent --add-port=${ECHO_PORT}/tcp --add-port=${ECHO_PORT}/udp --add-port=${CACHE_PORT}/tcp`,
+    reload:
+      'firewall-cmd -q --reload; systemctl restart firewalld; until firewall-cmd -q --state; do sleep 1; done',
+    remove: 'systemctl disable --now firewalld',
+  },
+  {
+    name: 'ufw and nft',
+    packages: ['ufw', 'ucf', 'nftables', 'libedit2', 'libbsd0'],
+    start: 'ufw allow 22/tcp; ufw --force enable; systemctl enable ufw',
+    open: `ufw allow ${ECHO_PORT}; ufw allow ${CACHE_PORT}`,
+    reload: 'ufw reload; ufw disable; ufw --force enable',
+    remove: 'ufw --force disable; dpkg --purge ufw ucf nftables; rm -rf /etc/ufw',
+  },
+];
+
+more.it.each(FIREWALLS)(
+  'private ports hold with $name, which allows them',
+  async ({ packages, start, open, reload, remove }) => {
+    if (packages.length > 0) await install(topology, HOME, ...packages);
+    try {
+      await onRented(HOME, `${start}; ${open}; ${RESTART_DOCKER}`);
+      await until(
+        'the agent',
+        60_000,
+        async () => (await onRented(HOME, `${curl('status/peers')} || true`)) !== '',
+      );
+      await apply({});
+      await expectNoConnection(async () => {
+        const { script } = guardLayout(topology.id, topology.workdir);
+        await onRented(HOME, `${reload}; until sh ${script} --check; do sleep 1; done`);
+        await apply({ privatePorts: [...(topology.privatePorts ?? []), String(7000 + packages.length)] });
+        await rebootHome();
+      });
+      await expectPrivate();
+    } finally {
+      await onRented(HOME, `${remove}; ${RESTART_DOCKER}`);
+    }
+    await untilHealthy();
+    await apply({});
+  },
+  600_000,
+);
+
+describe('a server’s address', () => {
+  async function expectSettled(): Promise<void> {
+    await untilHealthy();
+    await untilCalled();
+    await expectNoChange(topology, secrets);
+  }
+
+  it('moves from the public to the private network, and no write is lost', async () => {
+    await expectNoLostWrite('moved', () => apply(advertising(privateAddress)));
+    await expectSettled();
+    const script = await onRented(HOME, `cat ${guardLayout(topology.id, topology.workdir).script}`);
+    expect(script).toContain(`admitted='${HOSTS.map(privateAddress).join(' ')}'`);
+  }, 600_000);
+
+  more.it(
+    'follows DHCP',
+    async () => {
+      await renumber(THIRD, privateAddress(THIRD), leased(THIRD, 100));
+      await expectNoLostWrite('leased', () =>
+        apply(advertising((host) => (host === THIRD ? leased(THIRD, 100) : undefined))),
+      );
+      await expectSettled();
+    },
+    600_000,
+  );
+
+  more.it(
+    'follows DHCP on all hosts, which has cost the quorum',
+    async () => {
+      await Promise.all(
+        topology.hosts.map(({ name, advertise }) => renumber(name, advertise, leased(name, 120))),
+      );
+      topology = { ...topology, ...advertising((host) => leased(host, 120)) };
+      expect((await applyTo(topology, { secrets })).summary.failed).toEqual([]);
+      await apply({});
+      await expectSettled();
+      expect(await onRented(HOME, curl('kv/moved?keys'))).toContain('moved/');
+    },
+    600_000,
+  );
+});
+
+it('destroy keeps the ports that are still in use private, and says how to open them', async () => {
+  await onRented(CALLER, 'systemctl stop raftyard-test-echo');
+  await onRented(HOME, 'docker stop -t 0 cache');
+  const { summary } = await runChange(topology, { kind: 'destroy', keepData: false }, { secrets });
+  expect(summary.failed).toEqual([]);
+  await onRented(HOME, 'docker start cache');
+  const [cache, echo] = [tcp(publicAddress(HOME), CACHE_PORT), tcp(publicAddress(HOME), ECHO_PORT)];
+  expect(await stranger.reaches([cache, echo])).toEqual([]);
+  expect(await guardTraces(topology, CALLER)).toBe('');
+  const removal = removalCommands(guardLayout(topology.id, topology.workdir)).join('; ');
+  expect(summary.notes?.join('\n')).toContain(removal);
+  await onRented(HOME, removal);
+  expect(await stranger.reaches([cache, echo])).toEqual([echo, cache]);
+  expect(await guardTraces(topology, HOME)).toBe('');
+});
