@@ -170,7 +170,14 @@ export class Stranger {
     const { Image, NetworkSettings } = await outer.getContainer(rangeHost('docker01').container).inspect();
     const [network = ''] = Object.keys(NetworkSettings.Networks);
     const address = publicAddress('docker01').replace(/\d+$/, '250');
+    const name = `stranger-${network}`;
+    // A run that was killed may have left one at this address.
+    await outer
+      .getContainer(name)
+      .remove({ force: true, v: true })
+      .catch(() => undefined);
     const container = await outer.createContainer({
+      name,
       Image,
       Entrypoint: ['sleep', String(STRANGER_SECONDS)],
       Cmd: [],

@@ -50,13 +50,13 @@ describe('the lifecycle of a cluster on hosts', () => {
     expect(apply.code, apply.output).toBe(0);
 
     expect([...init.questions, ...apply.questions]).toEqual([
+      'Trust and save these keys? [y/N]',
       'Set up service discovery? [Y/n]',
       expect.stringContaining('New passphrase'),
       'Repeat the passphrase:',
-      'Trust and save these keys? [y/N]',
       'Apply this plan? [y/N]',
     ]);
-    expect(apply.output.match(/docker0\d(?= .* SHA256:)/g)).toEqual(['docker01', 'docker02', 'docker03']);
+    expect(init.output.match(/docker0\d(?= .* SHA256:)/g)).toEqual(['docker01', 'docker02', 'docker03']);
     const example = containerExample();
     expect(apply.output).toContain(example.run);
     expect(apply.output.trimEnd().endsWith(example.request), apply.output).toBe(true);

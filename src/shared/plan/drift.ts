@@ -70,7 +70,10 @@ const CAUSES = {
     title: msg`Firewall`,
     ways: [
       { by: 'apply', what: msg`apply sets the rules that the cluster needs` },
-      { by: 'document', what: msg`set firewall: leave to stop Raftyard from managing it` },
+      {
+        by: 'document',
+        what: msg`set firewall: leave to stop Raftyard from managing it; its drop rules follow api and privatePorts instead`,
+      },
     ],
   },
   names: {

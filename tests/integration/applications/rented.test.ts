@@ -264,11 +264,11 @@ const FIREWALLS = [
   },
   {
     name: 'ufw and nft',
-    packages: ['ufw', 'ucf', 'nftables', 'libedit2', 'libbsd0'],
+    packages: ['ufw', 'nftables', 'libedit2', 'libbsd0'],
     start: 'ufw allow 22/tcp; ufw --force enable; systemctl enable ufw',
     open: `ufw allow ${ECHO_PORT}; ufw allow ${CACHE_PORT}`,
     reload: 'ufw reload; ufw disable; ufw --force enable',
-    remove: 'ufw --force disable; dpkg --purge ufw ucf nftables; rm -rf /etc/ufw',
+    remove: 'ufw --force disable; dpkg --purge ufw nftables; rm -rf /etc/ufw',
   },
 ];
 

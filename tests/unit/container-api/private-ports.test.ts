@@ -127,6 +127,14 @@ describe('in a plan', () => {
     expect(stepsOfKind(plan, 'container-replace', 'container-restart')).toEqual([]);
   });
 
+  it('name what changes', () => {
+    const [step] = stepsOfKind(
+      planApply({ ...open, privatePorts: ['consul', '5432'] }, applied()),
+      'api-guard',
+    );
+    expect(english(step?.before ?? '')).toBe('not private: 5432; still private: 6379');
+  });
+
   it('admit a joining host everywhere before its agent starts', () => {
     const larger = withNodes(closed, (nodes) => [
       ...nodes,
@@ -202,6 +210,7 @@ describe('in a plan', () => {
     ['networks, for Consul alone', { ...consulOnly, networks: ['192.0.2.0/24'] }, withGuard(running), []],
     ['a firewall that flushes the rules', closed, flushed, ['warning api-reload-gap']],
     ['a member that the document lacks', closed, withGuard(withStranger), ['blocker private-cut-off']],
+    ['that Consul’s ports open', { ...open, privatePorts: ['6379'] }, applied(), ['confirm private-opened']],
     ['a used port that opens', consulOnly, applied(REDIS), ['confirm private-opened']],
   ])('report %s', (_, topology, facts, expected) => {
     expect(issuesOf(planApply(topology, facts))).toEqual(expected);

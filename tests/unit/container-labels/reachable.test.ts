@@ -49,7 +49,7 @@ it('checks the host’s own address behind NAT, and tags the WAN address only if
   };
   expect(on('0.0.0.0')).toMatchObject({
     Address: '10.0.0.1',
-    TaggedAddresses: { wan: { Address: '198.51.100.1', Port: 8080 } },
+    TaggedAddresses: { wan: { Address: '198.51.100.1', Port: 8080 }, wan_ipv4: { Address: '198.51.100.1' } },
     Checks: [{ TCP: '192.168.0.9:8080' }],
   });
   expect(on('10.0.0.1')).not.toHaveProperty('TaggedAddresses');

@@ -119,7 +119,7 @@ function obstacles(topology: Topology, outage: Outage): PlanIssue[] {
   if (there >= needed && !isHalfRead)
     return blocker('has-quorum', {
       message: msg`${datacenter} does not need recovery: ${there} of its ${voters} servers have or may have their data, and electing a leader needs ${needed}`,
-      hint: msg`Apply the document to start stopped agents${suggest('apply')}. If a server can no longer start, stop its container and confirm that it is gone${suggest('gone')}.`,
+      hint: msg`Apply the document to start stopped agents, after you correct any address that has changed${suggest('apply')}. If a server can no longer start, stop its container and confirm that it is gone${suggest('gone')}.`,
     });
   if (!known) {
     const [reason] = survivors.flatMap(
@@ -127,7 +127,7 @@ function obstacles(topology: Topology, outage: Outage): PlanIssue[] {
     );
     return blocker('voters-unknown', {
       message: because(msg`no server of ${datacenter} responds, so its voters are unknown`, reason),
-      hint: msg`Apply the document to start the stopped agents${suggest('apply')}, then try again.`,
+      hint: msg`Apply the document to start stopped agents, after you correct any address that has changed${suggest('apply')}. Then try again.`,
     });
   }
   return survivors.flatMap(({ node, id, found }) => {

@@ -41,7 +41,7 @@ function rowsOf(container: ListedContainer, { say }: Style): (readonly string[])
   const { name, state, services, reason, remarks = [] } = say(container);
   const outcomes = [
     ...services.map((one) => {
-      const reach = one.reach === undefined ? '' : ` (${say(REACH_TEXT[one.reach])})`;
+      const reach = one.reach === undefined ? '' : `; ${say(REACH_TEXT[one.reach])}`;
       return `${one.name} → ${endpoint(one.address, one.port)}: ${say(STATUS[shownStatus(one)] ?? one.status)}${reach}`;
     }),
     ...(reason === undefined ? [] : [reason]),

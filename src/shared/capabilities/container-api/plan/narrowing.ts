@@ -12,7 +12,7 @@ import { msg, nameList } from '../../../text/index.js';
 import { equal } from '../../../topology/compare.js';
 import { installedOn, notAdmitted } from './private-rules.js';
 import { addGuard } from './steps.js';
-import { effectOf } from './wording.js';
+import { differenceOf } from './wording.js';
 
 const isServer = ({ node }: NodeWork): boolean => node.role === 'server';
 
@@ -91,7 +91,7 @@ function addTrial(lane: Lane, action: TrialAction, needs: readonly string[]): vo
     title: msg`Try Consul’s private ports on ${lane.node.host}`,
     before: msg`untested`,
     after: msg`new TCP and UDP connections between the members work in both directions`,
-    note: msg`One server at a time, then the clients. The rules of this trial end with it, so they cut off no member for long.`,
+    note: msg`Sets the rules only for the time of this test, so that they cannot cut off a member for good.`,
     needsRoot: true,
     needs,
     commands: action.peers.map(({ address, overWan }) =>
@@ -131,7 +131,7 @@ export function addNarrowing(
         { kind: 'private-trial', bridge: last.bridge, rules: { ...rules, ports: [] }, peers: peersOf(work) },
         needs,
       );
-    return addGuard(lane, work.facts, settings, { before: effectOf(first), needs });
+    return addGuard(lane, work.facts, settings, { before: differenceOf(first, settings), needs });
   };
   let needs = settled;
   for (const server of works.filter(isServer)) {

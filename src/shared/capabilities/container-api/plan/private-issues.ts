@@ -45,7 +45,7 @@ function sshPort(facts: ReachableFacts, entries: readonly string[]): Finding | u
     severity: 'blocker',
     code: 'private-ssh-port',
     message: msg`${String(port)} is the port of SSH: if it were private, nobody could log in to the hosts`,
-    hint: msg`Remove it from privatePorts.`,
+    hint: msg`Leave it out of privatePorts, and split a range that includes it.`,
   };
 }
 
@@ -76,7 +76,10 @@ function closing(facts: ReachableFacts, rules: PrivateRules): Finding | undefine
 }
 
 function opening(facts: ReachableFacts, rules: PrivateRules | undefined): Finding | undefined {
-  const users = usersOf(facts, subtractPorts(installedOn(facts)?.ports ?? [], rules?.ports ?? []));
+  const { consul = [], ports = [] } = installedOn(facts) ?? {};
+  const kept = [...(rules?.consul ?? []), ...(rules?.ports ?? [])];
+  const ofConsul = subtractPorts(consul, kept).map((entry) => `consul (${entry})`);
+  const users = [...ofConsul, ...usersOf(facts, subtractPorts(ports, kept))];
   if (users.length === 0) return undefined;
   return {
     severity: 'confirm',

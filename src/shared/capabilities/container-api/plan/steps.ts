@@ -49,12 +49,13 @@ export function addGuard(
       title:
         settings.private === undefined
           ? msg`Block API access from other machines on ${host}`
-          : msg`Keep ports private on ${host}`,
+          : msg`Set the private ports of ${host}`,
       before,
       after: effectOf(settings),
-      ...(hasOwnPorts && {
-        note: msg`Open connections stay. Other machines can no longer reach any container at its own address.`,
-      }),
+      ...(hasOwnPorts &&
+        (installedOn(facts)?.ports.length ?? 0) === 0 && {
+          note: msg`Open connections stay. This also closes direct routes from other machines to the containers’ own addresses, such as 172.17.0.2.`,
+        }),
       needsRoot: true,
       needs,
       commands: [

@@ -4,16 +4,41 @@ import { API_PORT } from '../../../consul/index.js';
 import type { GuardSettings } from '../../../desired/types.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import { firstOf, joinReasons, type Message, msg } from '../../../text/index.js';
+import { subtractPorts } from '../../../values/index.js';
 import { installedOn } from './private-rules.js';
 
 const API_GUARDED = msg`port ${API_PORT} accepts connections from this host and its containers only`;
 
+const portsOf = (rules: GuardSettings['private']): string[] => [
+  ...(rules?.consul ?? []),
+  ...(rules?.ports ?? []),
+];
+
+const without = (all: readonly string[], others: readonly string[]): string[] =>
+  all.filter((one) => !others.includes(one));
+
+const named = (values: readonly string[], say: (list: ReturnType<typeof firstOf>) => Message): Message[] =>
+  values.length === 0 ? [] : [say(firstOf(values))];
+
 /** Returns what a guard does. */
 export function effectOf({ api, private: rules }: Omit<GuardSettings, 'bridge'>): Message {
-  const ports = [...(rules?.consul ?? []), ...(rules?.ports ?? [])];
+  const ports = portsOf(rules);
   if (rules === undefined || ports.length === 0) return api ? API_GUARDED : msg`no port is private`;
   const closed = msg`only this host, its containers and ${firstOf(rules.admitted)} reach the ports ${ports}`;
   return api ? msg`${joinReasons([closed, API_GUARDED])}` : closed;
+}
+
+/** Returns what a guard does otherwise than a wanted one. */
+export function differenceOf(had: Omit<GuardSettings, 'bridge'>, wanted: GuardSettings): Message {
+  const [from, to] = [portsOf(had.private), portsOf(wanted.private)];
+  const [admits, willAdmit] = [had.private?.admitted ?? [], wanted.private?.admitted ?? []];
+  const parts = [
+    named(subtractPorts(to, from), (ports) => msg`not private: ${ports}`),
+    named(subtractPorts(from, to), (ports) => msg`still private: ${ports}`),
+    named(without(willAdmit, admits), (addresses) => msg`not admitted: ${addresses}`),
+    named(without(admits, willAdmit), (addresses) => msg`still admitted: ${addresses}`),
+  ].flat();
+  return parts.length === 0 ? effectOf(had) : msg`${joinReasons(parts)}`;
 }
 
 /** Returns how a host's guard differs from a wanted one. */
@@ -25,7 +50,7 @@ export function stateOfGuard(facts: ReachableFacts, wanted: GuardSettings, isOut
   if (wanted.api && guard !== 'set') return msg`the drop rule for port ${API_PORT} is missing or incomplete`;
   if (installed !== undefined && watched !== true)
     return msg`the rules for the private ports may not persist`;
-  if (installed !== undefined) return effectOf({ api: installed.api, private: installed });
+  if (installed !== undefined) return differenceOf({ api: installed.api, private: installed }, wanted);
   if (wanted.private !== undefined) return msg`no port is private`;
   return isOutdated && watched === true
     ? msg`another version of the script keeps the drop rule for port ${API_PORT}`

@@ -86,6 +86,12 @@ function checkTarget({ ports }: Subject, { port, reached, settings }: Candidate)
   return typeof twin === 'object' ? twin : { code: 'check-protocol', key: check.key, port: portText(port) };
 }
 
+/** DNS prefers the tag of the address family, which Consul otherwise fills with the service's own address. */
+const wanTags = (Address: string, Port: number): NonNullable<ServiceDefinition['TaggedAddresses']> => ({
+  wan: { Address, Port },
+  [Address.includes(':') ? 'wan_ipv6' : 'wan_ipv4']: { Address, Port },
+});
+
 function mapPort(
   subject: Subject,
   candidate: Candidate,
@@ -114,7 +120,7 @@ function mapPort(
     Port: reached.port,
     ...(wanAddress === undefined || reached.wanPort === undefined
       ? {}
-      : { TaggedAddresses: { wan: { Address: wanAddress, Port: reached.wanPort } } }),
+      : { TaggedAddresses: wanTags(wanAddress, reached.wanPort) }),
     Tags: port.protocol === 'tcp' ? adapted : [...new Set([...adapted, port.protocol])],
     Meta: { ...meta, [CONTAINER_META]: subject.id },
     Checks: serviceChecks(id, settings, target, subject.health, options),

@@ -113,7 +113,7 @@ export interface ServiceDefinition {
   readonly Name: string;
   readonly Address: string;
   readonly Port: number;
-  readonly TaggedAddresses?: { readonly wan: { readonly Address: string; readonly Port: number } };
+  readonly TaggedAddresses?: Readonly<Record<string, { readonly Address: string; readonly Port: number }>>;
   readonly Tags: readonly string[];
   readonly Meta: Readonly<Record<string, string>>;
   readonly Checks: readonly CheckDefinition[];
