@@ -2,13 +2,12 @@
 
 import type Docker from 'dockerode';
 import { RaftyardError } from '../../shared/errors.js';
-import { isGuestInterface } from '../../shared/features/inventory/advertise.js';
 import type { ListenerFacts, ReachableFacts } from '../../shared/plan/facts.js';
 import { type Entrance, reachOf, type ServiceReach } from '../../shared/probes/reach.js';
 import { visibleIn } from '../../shared/reading.js';
 import { SEARCH_PATH } from '../../shared/shell/quote.js';
 import { msg } from '../../shared/text/index.js';
-import { isIpAddress, isLoopback, sameAddress } from '../../shared/values/index.js';
+import { isGuestInterface, isIpAddress, isLoopback, sameAddress } from '../../shared/values/index.js';
 import { LINES_FUNCTION, sections } from '../host/script-sections.js';
 import type { HostConnection } from '../host/types.js';
 import { ADDRESSES_SCRIPT, LISTENERS_SCRIPT, parseAddresses, parseListeners } from './network.js';

@@ -45,18 +45,3 @@ export const muteSetting = custom({
   description:
     'Risks that you have accepted. `doctor` counts them, but does not describe them. `status` leaves out a muted `service-public`.',
 });
-
-type Muted = z.infer<typeof mutedRisk>;
-
-/** Returns whether one of a document's mutes names a risk, and no other place than the risk's. */
-export const isMuted = (
-  mutes: readonly Readonly<Muted>[] | undefined,
-  risk: { readonly [Key in keyof Muted]: Muted[Key] | undefined },
-): boolean =>
-  (mutes ?? []).some(
-    (mute) =>
-      mute.code === risk.code &&
-      (['datacenter', 'node', 'host', 'service'] as const).every(
-        (key) => mute[key] === undefined || mute[key] === risk[key],
-      ),
-  );

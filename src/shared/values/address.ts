@@ -142,3 +142,7 @@ export function isOnThisComputer(written: string): boolean {
   const { hostname } = new URL(written);
   return hostname === 'localhost' || isLoopback(hostname.replace(/^\[|\]$/g, ''));
 }
+
+/** Returns whether an interface is named like one that serves a host's containers or virtual machines. */
+export const isGuestInterface = (name: string): boolean =>
+  /^(docker|br-[\da-f]{12}|veth|cni|flannel|virbr|podman|lx[cd]br|incusbr)/.test(name);

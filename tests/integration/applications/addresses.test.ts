@@ -15,6 +15,7 @@ import {
   expectNoChange,
   HOSTS,
   ipv6Address,
+  isCalled,
   onRented,
   privateAddress,
   publicAddress,
@@ -191,12 +192,7 @@ privatePorts: [consul, 8080-8089]
       ).toEqual(['node3']);
       await untilResolved('web.service.dc2.consul', publicAddress('docker03'));
       await untilResolved('node3.node.dc2.consul', publicAddress('docker03'));
-      expect(
-        await onRented(
-          'docker01',
-          'docker exec app timeout 5 wget -qO- http://web.service.dc2.consul:8080/passwd',
-        ),
-      ).toContain('root');
+      expect(await isCalled('docker01', 'app', 'web.service.dc2.consul', 8080)).toBe(true);
       expect(await brokenHop(topology, 'web.service.dc2.consul')).toBe('ok');
       expect(await brokenHop(topology, 'inner.service.dc2.consul')).toContain('Publish its port on');
     }, 400_000);

@@ -20,6 +20,7 @@ import {
   expectNoChange,
   HOSTS,
   ipv6Address,
+  isCalled,
   onRented,
   privateAddress,
   publicAddress,
@@ -85,10 +86,7 @@ async function apply(change: Partial<Topology>) {
 
 /** Waits until a container on another host reaches the private service by its name. */
 const untilCalled = (): Promise<unknown> =>
-  until('the private service', 90_000, async () => {
-    const request = `timeout 3 wget -qO- http://cache.service.consul:${CACHE_PORT}/passwd`;
-    return (await onRented(CALLER, `docker exec caller ${request} || true`)).includes('root');
-  });
+  until('the private service', 90_000, () => isCalled(CALLER, 'caller', 'cache.service.consul', CACHE_PORT));
 
 async function expectPrivate(): Promise<void> {
   await untilCalled();
@@ -308,11 +306,22 @@ describe('a server’s address', () => {
   }
 
   it('moves from the public to the private network, and no write is lost', async () => {
-    await expectNoLostWrite('moved', () => apply(advertising(privateAddress)));
+    await expectNoLostWrite('first', () =>
+      apply(advertising((host) => (host === HOME ? privateAddress(host) : undefined))),
+    );
     await expectSettled();
-    const script = await onRented(HOME, `cat ${guardLayout(topology.id, topology.workdir).script}`);
-    expect(script).toContain(`admitted='${HOSTS.map(privateAddress).join(' ')}'`);
   }, 600_000);
+
+  more.it(
+    'moves on the other hosts too, after which no public address is admitted',
+    async () => {
+      await expectNoLostWrite('moved', () => apply(advertising(privateAddress)));
+      await expectSettled();
+      const script = await onRented(HOME, `cat ${guardLayout(topology.id, topology.workdir).script}`);
+      expect(script).toContain(`admitted='${HOSTS.map(privateAddress).join(' ')}'`);
+    },
+    600_000,
+  );
 
   more.it(
     'follows DHCP',

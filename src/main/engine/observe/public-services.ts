@@ -1,8 +1,9 @@
 /** Reads which of a node's services are open on a public address of its host. */
+
+import { isMuted } from '../../../shared/doctor/muted.js';
 import type { HostSurvey } from '../../../shared/live/survey.js';
 import { complete, partial, unavailable, visibleIn } from '../../../shared/reading.js';
 import { msg } from '../../../shared/text/index.js';
-import { isMuted } from '../../../shared/topology/mute.js';
 import { CONSUL_ENTRY } from '../../../shared/topology/private-ports.js';
 import { readReach } from '../../probes/reach.js';
 import { scriptRunner } from '../../probes/unprompted.js';

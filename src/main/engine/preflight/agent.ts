@@ -34,24 +34,22 @@ export const AGENT_REQUESTS = 5;
 /** Returns autopilot's settings if this agent is the leader, else undefined: the others would only forward the request to the leader. */
 async function autopilotOf(
   api: ConsulApi,
-  advertise: string,
   self: Promise<{ readonly version: string }>,
-  leader: Promise<string>,
+  leading: Promise<string | undefined>,
 ): Promise<AgentFacts['autopilot']> {
-  const [{ version }, address] = await Promise.all([self, leader]);
-  if (!sameAddress(addressOf(address), advertise) || !has(version, 'key', 'autopilot.min_quorum'))
-    return undefined;
+  const [{ version }, address] = await Promise.all([self, leading]);
+  if (address === undefined || !has(version, 'key', 'autopilot.min_quorum')) return undefined;
   return (await api.autopilotConfiguration())?.values;
 }
 
 /** Returns the members of the gossip pool if this agent is the leader, else nothing: one answer per datacenter is enough. */
 async function membersOf(
   api: ConsulApi,
-  advertise: string,
-  leader: Promise<string>,
+  leading: Promise<string | undefined>,
   unread: Unread,
 ): Promise<Pick<AgentFacts, 'members' | 'reserved'>> {
-  if (!sameAddress(addressOf(await leader), advertise)) return {};
+  const own = await leading;
+  if (own === undefined) return {};
   const [listed, catalog = []] = await Promise.all([
     api.members(),
     orUnread(unread, 'nodes', api.catalogNodes()),
@@ -59,7 +57,7 @@ async function membersOf(
   // Consul lists members in random order, which would change the order of steps, and with it the plan's ID.
   const members = listed.toSorted((a, b) => a.name.localeCompare(b.name, 'en'));
   // Without a token that can read them, Consul omits members.
-  if (!members.some(({ address }) => sameAddress(address, advertise))) rejectFiltered();
+  if (!members.some(({ address }) => sameAddress(address, own))) rejectFiltered();
   const ids = new Map(catalog.map(({ name, id }) => [name, id]));
   const reserved = members.flatMap(({ name, status, tags: { id = '' } }) =>
     status === 'alive' && id !== '' && (ids.get(name) || id) !== id ? [{ name, id }] : [],
@@ -117,13 +115,17 @@ export async function agentFacts(
       return (await orUnread(unread, 'raft', read)) ?? none;
     });
   const led = status(readLeader(api), '');
+  // The agent's address, if it is the leader. It differs from the document's until a plan has changed it.
+  const leading = Promise.all([asked, led]).then(([{ address }, leader]) =>
+    [advertise, address].find((own) => leader !== '' && sameAddress(addressOf(leader), own)),
+  );
   const [self, leader, peers, services, members, autopilot, raft] = await Promise.all([
     asked,
     led,
     status(api.peers(), []),
     asked.then(({ nodeName }) => orUnread(unread, 'services', api.registeredServices(nodeName))),
-    orUnread(unread, 'members', membersOf(api, advertise, led, unread)),
-    orUnread(unread, 'autopilot', autopilotOf(api, advertise, asked, led)),
+    orUnread(unread, 'members', membersOf(api, leading, unread)),
+    orUnread(unread, 'autopilot', autopilotOf(api, asked, leading)),
     raftOf(api, asked, led, unread),
   ]);
   return {

@@ -5,6 +5,7 @@ import type { HostFields } from '../../topology/index.js';
 import {
   ipFamily,
   isGlobalAddress,
+  isGuestInterface,
   isIpAddress,
   isLoopback,
   isPracticeAddress,
@@ -21,10 +22,6 @@ export const isForwarded = (address: string): boolean => address === 'localhost'
 
 export const needsAdvertise = ({ address, advertise }: Pick<HostFields, 'address' | 'advertise'>): boolean =>
   !advertise && (isForwarded(address) || !isIpAddress(address));
-
-/** Returns whether an interface is named like one that serves a host's containers or virtual machines. */
-export const isGuestInterface = (name: string): boolean =>
-  /^(docker|br-[\da-f]{12}|veth|cni|flannel|virbr|podman|lx[cd]br|incusbr)/.test(name);
 
 /** VirtualBox, QEMU and Lima give every machine the same address behind their NAT. */
 const BEHIND_NAT = /^(10\.0\.2\.15|192\.168\.5\.15)$|^(fec0:|fd17:625c:f037:2:|fd00::a00:27ff:)/;

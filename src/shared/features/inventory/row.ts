@@ -3,6 +3,7 @@ import { msg } from '../../text/message.js';
 import { show } from '../../topology/text.js';
 import {
   expandRanges,
+  isGuestInterface,
   isIpAddress,
   isLinkLocal,
   isPrivateAddress,
@@ -10,7 +11,6 @@ import {
   MAX_HOSTS,
   parseLogin,
 } from '../../values/index.js';
-import { isGuestInterface } from './advertise.js';
 import { type Entry, error, type Item, isPlaceholder, keyOf, type Pair, warning } from './entries.js';
 import { ROLE_KEY } from './rules.js';
 

@@ -114,7 +114,9 @@ private_set() {
   elif private_nft_set; then
     each_family private_iptables_remove
   else
-    each_family private_iptables_set && private_nft_remove
+    each_family private_iptables_set && private_nft_remove || return 1
+    # A table outlasts the removal of the package that has nft.
+    command -v nft >/dev/null || echo "delete table inet $private" | nft_lines >/dev/null 2>&1 || true
   fi
 }
 

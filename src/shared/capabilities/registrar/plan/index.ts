@@ -1,11 +1,10 @@
 /** The registrar in planning. */
 
-import { isGuestInterface } from '../../../features/inventory/advertise.js';
 import { hasAddress } from '../../../plan/cluster/addresses.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import type { Topology } from '../../../topology/types.js';
 import { defined } from '../../../values/defined.js';
-import { ipFamily, isLoopback } from '../../../values/index.js';
+import { ipFamily, isGuestInterface, isLoopback } from '../../../values/index.js';
 import type { PlanPart } from '../../contract/plan.js';
 import { addRegistrars } from './phase.js';
 import { addRegistrarRemoval } from './removal.js';
