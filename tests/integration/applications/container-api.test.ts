@@ -256,6 +256,9 @@ more.describe.each(FIREWALLS)('with the firewall $name', ({ change, packages, st
 });
 
 more.describe('an exported cluster', () => {
+  beforeAll(() => {
+    plain = { ...plain, privatePorts: ['consul', '6379'] };
+  });
   beforeEach(async () => {
     await bareHosts(plain);
     await at(RESTART_DOCKER);

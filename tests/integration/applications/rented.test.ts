@@ -342,7 +342,9 @@ describe('a server’s address', () => {
         topology.hosts.map(({ name, advertise }) => renumber(name, advertise, leased(name, 120))),
       );
       topology = { ...topology, ...advertising((host) => leased(host, 120)) };
-      expect((await applyTo(topology, { secrets })).summary.failed).toEqual([]);
+      // Without a leader, the first plan cannot show the changes of the registrars and the rules.
+      const { summary } = await applyTo(topology, { secrets });
+      expect(summary.failed).toMatchObject([{ step: 'recheck', error: { code: 'plan-outdated' } }]);
       await apply({});
       await expectSettled();
       expect(await onRented(HOME, curl('kv/moved?keys'))).toContain('moved/');
