@@ -141,7 +141,12 @@ describe.each(VERSIONS)('reading autopilot on Consul %s', (version) => {
       0,
     );
     expect(times()).toBe(1);
-    expect(await agentFacts(consulApi(connection), '192.0.2.250')).not.toHaveProperty('minQuorum');
+    const api = consulApi(connection);
+    const at = (address: string) => ({ ...api, self: async () => ({ ...(await api.self()), address }) });
+    // The document may already have the leader's next address.
+    expect(await agentFacts(at(leader.replace(/:\d+$/, '')), '192.0.2.250')).toHaveProperty('autopilot');
+    expect(times()).toBe(1);
+    expect(await agentFacts(at('192.0.2.250'), '192.0.2.250')).not.toHaveProperty('autopilot');
     expect(times()).toBe(0);
   });
 });
