@@ -18,6 +18,24 @@ const PAUSE_MS = 250;
 const removal = (guard: string): string =>
   `${SEARCH_PATH}\n${guardFunctions(guard, { bridge: DEFAULT_BRIDGE, api: false })}api_remove && private_remove`;
 
+/** @throws RaftyardError command-failed */
+async function runGuard(
+  connection: StepContext['connection'],
+  script: string,
+  ...args: string[]
+): Promise<void> {
+  const { code, stderr } = await connection.exec(['sh', script, ...args], { root: true });
+  if (code === 0) return;
+  throw new RaftyardError(
+    'command-failed',
+    msg`cannot set the rules that keep other machines out: ${stderr.trim().slice(0, 400) || msg`exit code ${code}`}`,
+    {
+      host: connection.host.name,
+      hint: msg`Check that nft or iptables works on the host, or use api: loopback without privatePorts.`,
+    },
+  );
+}
+
 /** Sets the guard's rules and enables its service, or disables the service and removes the rules. @throws RaftyardError command-failed */
 export async function setApiGuard(
   { on, guard, script, unit }: GuardAction,
@@ -30,20 +48,14 @@ export async function setApiGuard(
     return 'done';
   }
   // Run directly first: systemd would keep the reason for a failure in its journal.
-  const set = await connection.exec(['sh', '-c', 'sh "$1" && sh "$1" --check', 'sh', script], { root: true });
-  if (set.code !== 0)
-    throw new RaftyardError(
-      'command-failed',
-      msg`cannot set the rules that keep other machines out: ${set.stderr.trim().slice(0, 400) || msg`exit code ${set.code}`}`,
-      {
-        host: connection.host.name,
-        hint: msg`Check that nft or iptables works on the host, or use api: loopback without privatePorts.`,
-      },
-    );
-  if (unit === undefined) return 'done';
-  // `enable` also makes systemd read the unit's file again.
-  await runAsRoot(connection, ['systemctl', 'enable', unit]);
-  await runAsRoot(connection, ['systemctl', 'restart', unit]);
+  await runGuard(connection, script);
+  if (unit !== undefined) {
+    // `enable` also makes systemd read the unit's file again.
+    await runAsRoot(connection, ['systemctl', 'enable', unit]);
+    await runAsRoot(connection, ['systemctl', 'restart', unit]);
+  }
+  // Until its restart, the service may restore the earlier rules.
+  await runGuard(connection, script, '--check');
   return 'done';
 }
 
