@@ -99,7 +99,7 @@ const PARTS = {
   async 'private-ports'(hostsOf, _folder, rounds, rangeTopology) {
     const hosts = await hostsOf(2);
     const image = modernImage(hosts);
-    const text = rangeTopology(RANGE, { firewall: 'leave', servers: 1, clients: 1, image });
+    const text = rangeTopology(RANGE, { firewall: 'open', servers: 1, clients: 1, image });
     return (await import('./lib/private-ports.mjs')).privatePortsPart(hosts, text, image, rounds);
   },
   'open-clusters': async (_hostsOf, folder, rounds) =>
