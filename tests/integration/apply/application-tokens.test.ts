@@ -45,7 +45,8 @@ more.describe('a secured sole server', () => {
 
   it('names a check that a reset of the tokens breaks, until its owner has deregistered it', async () => {
     const Header = { 'X-Consul-Token': [secrets.value(READ_TOKEN)] };
-    const service = { Name: 'reader', Check: { HTTP: `${API}/acl/token/self`, Header, Interval: '1s' } };
+    // The reset ends before the check runs again.
+    const service = { Name: 'reader', Check: { HTTP: `${API}/acl/token/self`, Header, Interval: '15s' } };
     await request(`-X PUT -d '${JSON.stringify(service)}'`, 'agent/service/register');
     await passes('reader');
     const regressions = expect.arrayContaining([expect.objectContaining({ id: 'service:reader' })]);

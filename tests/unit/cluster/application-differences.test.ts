@@ -7,7 +7,10 @@ import { keptOf, reportOf } from '../../../src/main/engine/apply/applications/ke
 import type { AgentReport } from '../../../src/main/engine/apply/applications/report.js';
 import { ApplicationRun } from '../../../src/main/engine/apply/applications/run.js';
 import type { Stored } from '../../../src/main/probes/stored-definitions.js';
+import { applicationToken } from '../../../src/shared/capabilities/applications/desired/acl.js';
+import { DESIRED_PARTS } from '../../../src/shared/desired/capabilities.js';
 import { agentToken } from '../../../src/shared/desired/index.js';
+import { tokensOf } from '../../../src/shared/plan/security/token-state.js';
 import type { PlanIssue, Step } from '../../../src/shared/plan/types.js';
 import { complete, unavailable } from '../../../src/shared/reading.js';
 import { msg } from '../../../src/shared/text/index.js';
@@ -51,6 +54,13 @@ const empty = agent(null, { services: [] });
 const unread = { catalog: unavailable({ cause: 'failed', reason: 'No known Consul servers' }) };
 const stale = { catalog: agent(NOT_RUN).catalog };
 
+const REVOKED = { reload: true, sinceRevocationMs: 5000 };
+const onClient = agent({}, { self: { ...self, server: false } });
+const dockerHealth = {
+  ...ttl(true, 36e5),
+  services: [{ ...WEB, meta: { [DESIRED_PARTS.registrar.serviceMeta ?? '']: 'a' } }],
+};
+
 // biome-ignore format: one case per line
 const CASES: readonly (readonly [title: string, before: AgentReport, now: AgentReport, expected: string, more?: Partial<Comparison>])[] = [
   ['a check that passes again', agent(), agent(), ''],
@@ -91,6 +101,14 @@ const CASES: readonly (readonly [title: string, before: AgentReport, now: AgentR
   ['a catalog that could never be read', agent({}, unread), agent({}, unread), 'unsynced: unverified after 0 s'],
   ['a reload that keeps a check', agent(), agent(), '', { reload: true }],
   ['a reload that edits a check', agent(), agent({ notes: 'edited' }), 'unproven: nothing after 22 s', { reload: true }],
+  ['a request after a revocation', agent(), agent(), 'unproven: nothing after 17 s', REVOKED],
+  ['a request long after a revocation', agent(), agent(), 'unproven: nothing after 0 s', { ...REVOKED, sinceRevocationMs: 60_000 }],
+  ['a request on a client that has cached the revoked token', onClient, onClient, 'unproven: nothing after 47 s', REVOKED],
+  ['an hourly request after a revocation', agent(), agent({ interval: '1h' }), 'unproven: unverified after 0 s', REVOKED],
+  ['an unknown interval after a revocation', agent(), agent({ interval: '' }), 'unproven: unverified after 27 s', REVOKED],
+  ['a TTL check after a revocation', ttl(true), ttl(true), 'unproven: nothing after 27 s', REVOKED],
+  ['a TCP check after a revocation', agent({ type: 'tcp' }), agent({ type: 'tcp' }), '', REVOKED],
+  ['Docker’s health check after a revocation', dockerHealth, dockerHealth, '', REVOKED],
   ['an application that restarts with Docker', agent(), agent(FAILS), 'failing: regression after 60 s', { restartsApplications: true }],
 ];
 
@@ -148,6 +166,27 @@ it('knows the agents whose tokens a plan replaces, since their previous files mu
   const action = { kind: 'acl-tokens', policies: [], tokens: [], renew: [agentToken('node1')] } as const;
   const run = new ApplicationRun({ issues: [], steps: [{ action } as unknown as Step] });
   expect(['node1', 'node2'].map((node) => run.replacesTokenOf(node))).toEqual([true, false]);
+});
+
+describe('the wait for the effects of a revocation', () => {
+  it.each([
+    [{ kind: 'acl-tokens', reset: true }, true],
+    [{ kind: 'acl-tokens' }, false],
+    [{ kind: 'application-revoke' }, true],
+    [{ kind: 'acl-token-remove', tokens: [applicationToken('shop')] }, true],
+    [{ kind: 'acl-token-remove', tokens: [], accessors: ['a'] }, true],
+    [{ kind: 'acl-token-remove', tokens: tokensOf('node1') }, false],
+    [{ kind: 'agent-token' }, false],
+  ])('follows %j: %s', (action, expected) => {
+    const run = new ApplicationRun();
+    run.stepDone({ action } as unknown as Step);
+    expect(run.sinceRevocationMs !== undefined).toBe(expected);
+  });
+
+  it('begins again after an interrupted run', () => {
+    const issues = [{ severity: 'warning', code: 'applications-unverified', message: msg`` }] as const;
+    expect(new ApplicationRun({ issues, steps: [] }).sinceRevocationMs).toBeDefined();
+  });
 });
 
 describe('a failing check', () => {

@@ -202,6 +202,7 @@ export async function applyPlan(
         };
         mayHaveChanged ||= changesHost(step);
         const result = await executeStep(stepContext, batches, options.steps);
+        if (result === 'done') applications.stepDone(step);
         const completed = completedBy(step);
         if (completed !== undefined) await history.complete(completed);
         return result;

@@ -36,7 +36,11 @@ export async function checkBaseline(
     await file.remove();
     return 'skipped';
   }
-  const traits = scope === 'run' ? OVER_THE_RUN : { reload: file.earlier.every(({ reload }) => reload) };
+  const { sinceRevocationMs } = context.apply.applications;
+  const traits =
+    scope === 'run'
+      ? { ...OVER_THE_RUN, sinceRevocationMs }
+      : { reload: file.earlier.every(({ reload }) => reload) };
   await new Check(context, node, traits, undefined, file).verify();
   return 'done';
 }

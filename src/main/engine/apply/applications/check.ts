@@ -196,12 +196,19 @@ export class Check implements ApplicationCheck {
     const [oldest] = file.earlier;
     const first = oldest && report ? reportOf(oldest, report) : before;
     run.accept(node, allowed);
-    // The check of a restart has seen more than one at the end of the run, which waits for no heartbeat.
+    // The check of a restart has seen more than one at the end of the run, except for the effects of a revocation.
     if (this.traits.isFinal !== true || run.agents.get(node)?.verified === undefined)
       run.agents.set(node, {
         verified: verifiedIn(first, settled),
         unverified: [...(this.#isDown ? [] : (recorded?.gaps ?? [])), ...unverified],
       });
+    else
+      run.unverified.push(
+        ...findingsOn(
+          node,
+          unverified.filter(({ kind }) => kind === 'unproven'),
+        ),
+      );
     const pending = new Set(
       unverified
         .filter((one) => one.kind === 'pending' && !this.#isAllowed(one))

@@ -10,7 +10,7 @@ import type { AgentCheck } from '../../../consul/lookup.js';
 import { excerpt } from '../../../consul/refusals.js';
 import { toCheck } from '../../agents/answers.js';
 import type { Finding } from './regression.js';
-import { type AgentReport, healthyIn } from './report.js';
+import { type AgentReport, healthyIn, isFromRegistrar } from './report.js';
 
 export interface Difference extends Finding {
   /** `pending` and `unsynced` normally end by themselves. `unproven`: it passes, but only with a restored or initial status. */
@@ -31,6 +31,8 @@ export interface ChangeTraits {
   readonly restartsApplications?: boolean;
   /** The change consists of the files that define services and checks. */
   readonly editsDefinitions?: boolean;
+  /** The time since the revocation of a token that an application may have. */
+  readonly sinceRevocationMs?: number | undefined;
 }
 
 export interface Comparison extends ChangeTraits {
@@ -52,6 +54,10 @@ const DEFAULT_TIMEOUT_MS = { command: 30_000, request: 10_000 };
 const ALIAS_REFRESH_MS = 60_000;
 /** An agent repeats a failed sync after 15 to 30 seconds. */
 const SYNC_MS = 45_000;
+/** A client accepts a revoked token for as long as it has cached it. */
+const TOKEN_CACHE_MS = 30_000;
+/** These checks send no request, so no token decides their result. */
+const WITHOUT_TOKEN: ReadonlySet<string> = new Set(['tcp', 'udp', 'alias']);
 
 const RANK: Readonly<Record<string, number>> = { passing: 2, warning: 1 };
 const rankOf = ({ status }: AgentCheck): number => RANK[status] ?? 0;
@@ -131,6 +137,27 @@ function missing(comparison: Comparison): Difference[] {
   ];
 }
 
+/** Returns the wait for a check that may pass only with a result from before a revocation. Consul does not tell when a check ran. */
+function afterRevocation(
+  { before, now, sinceRevocationMs }: Comparison,
+  is: AgentCheck,
+): Omit<Difference, 'id' | 'serviceId'> | undefined {
+  if (sinceRevocationMs === undefined || WITHOUT_TOKEN.has(is.type)) return undefined;
+  const period = periodOf(is, before);
+  const cached = now.self.server ? 0 : TOKEN_CACHE_MS;
+  const wait = cached + (period ?? USUAL_PERIOD_MS) + 2000 - sinceRevocationMs;
+  const isLong = wait > LONGEST_MS;
+  // The registrar reports Docker's health checks through a long TTL, and the run has given it its token.
+  const ofRegistrar = now.services.some((one) => one.id === is.serviceId && isFromRegistrar(one));
+  if (isLong && ofRegistrar && isTtl(is, before)) return undefined;
+  return {
+    kind: 'unproven',
+    message: msg`the result of the check ${is.check} may be older than the change of tokens`,
+    withinMs: isLong ? 0 : Math.max(0, wait),
+    outcome: period === undefined || isLong ? 'unverified' : 'nothing',
+  };
+}
+
 /** Returns how a check falls short of its earlier result. @param was absent for a new check of a healthy instance */
 function shortfall(
   comparison: Comparison,
@@ -175,7 +202,7 @@ function shortfall(
           outcome: 'regression',
         };
   }
-  if (reload && (ttl || was?.notes === is.notes)) return undefined;
+  if (reload && (ttl || was?.notes === is.notes)) return afterRevocation(comparison, is);
   const hasResult = ttl
     ? (now.stored?.heartbeats.get(check)?.isNew ?? (output !== '' && output !== was?.output))
     : output !== '' && !(reload && output === was?.output);

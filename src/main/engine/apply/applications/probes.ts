@@ -1,5 +1,3 @@
-/** Requests that an application on the agent's host could make. Those that succeed before a change must succeed after it. */
-import { DESIRED_PARTS } from '../../../../shared/desired/capabilities.js';
 import { toEnvelope } from '../../../../shared/errors.js';
 import { msg, type Text } from '../../../../shared/text/index.js';
 import { consulApi } from '../../../consul/client.js';
@@ -9,7 +7,7 @@ import { type GateContext, isNotListening } from '../context.js';
 import type { Difference } from './differences.js';
 import type { Kept } from './kept.js';
 import type { Finding } from './regression.js';
-import { type AgentReport, healthyIn } from './report.js';
+import { type AgentReport, healthyIn, isFromRegistrar } from './report.js';
 import { covers } from './run.js';
 
 export interface Probe extends Omit<Difference, 'message'> {
@@ -70,9 +68,7 @@ export async function workingProbes(context: GateContext, node: string, report: 
   const healthy = healthyIn(report);
   // The registrar registers its instances again once it has a token.
   const tokenless = healthy.filter(
-    ({ id, meta }) =>
-      report.stored?.services.get(id)?.tokenless === true &&
-      !Object.values(DESIRED_PARTS).some(({ serviceMeta }) => serviceMeta !== null && serviceMeta in meta),
+    (one) => report.stored?.services.get(one.id)?.tokenless === true && !isFromRegistrar(one),
   );
   const names = [
     { id: '', name: 'consul' },

@@ -1,4 +1,6 @@
 /** What an agent itself reports about the applications on its node, and what the catalog has of that. */
+
+import { DESIRED_PARTS } from '../../../../shared/desired/capabilities.js';
 import type { Reading } from '../../../../shared/reading.js';
 import { consulApi, type HealthCheck, type Self } from '../../../consul/client.js';
 import type { NodeInstance } from '../../../consul/instances.js';
@@ -72,3 +74,6 @@ export function healthyIn({ services, checks }: Pick<AgentReport, 'services' | '
   );
   return failing.has('') ? [] : services.filter(({ id }) => !failing.has(id));
 }
+
+export const isFromRegistrar = ({ meta }: NodeInstance): boolean =>
+  Object.values(DESIRED_PARTS).some(({ serviceMeta }) => serviceMeta !== null && serviceMeta in meta);

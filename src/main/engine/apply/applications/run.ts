@@ -1,7 +1,9 @@
 /** What the application checks of one run share: what may be lost, whose turn it is, and the results for the summary. */
+
+import { currentOverlappingToken } from '../../../../shared/desired/acl.js';
 import { agentToken } from '../../../../shared/desired/index.js';
 import { traitsOf } from '../../../../shared/plan/step-kinds.js';
-import type { Affected, Plan } from '../../../../shared/plan/types.js';
+import type { Affected, Plan, Step } from '../../../../shared/plan/types.js';
 import type { ApplicationFinding, ApplySummary } from '../../../../shared/run/types.js';
 import { english } from '../../../../shared/text/index.js';
 import type { Difference } from './differences.js';
@@ -28,6 +30,14 @@ export function covers(
   return catalog === true && (catalogOf?.includes(serviceId || (check ?? '')) ?? true);
 }
 
+/** Returns whether a step revokes a token that an application may have. Those of a node are used only by Raftyard's own programs. */
+function revokesAccess({ action }: Step): boolean {
+  if (action.kind === 'acl-tokens') return action.reset === true;
+  if (action.kind !== 'acl-token-remove') return action.kind === 'application-revoke';
+  const { tokens, accessors = [] } = action;
+  return accessors.length > 0 || tokens.some((name) => currentOverlappingToken(name) !== undefined);
+}
+
 export class ApplicationRun {
   readonly turns = new Turns();
   readonly agents = new Map<string, AgentResult>();
@@ -44,6 +54,7 @@ export class ApplicationRun {
   readonly #started: ReadonlySet<string | undefined>;
   readonly #edited: ReadonlySet<string | undefined>;
   readonly #renewedTokens: ReadonlySet<string>;
+  #revokedAt: number | undefined;
 
   /**
    * @param plan with the issues that the user was shown
@@ -70,6 +81,16 @@ export class ApplicationRun {
     this.#renewedTokens = new Set(
       steps.flatMap(({ action }) => (action.kind === 'acl-tokens' ? (action.renew ?? []) : [])),
     );
+    // The run that left its check unfinished may have revoked a token a moment ago.
+    if (issues.some(({ code }) => code === 'applications-unverified')) this.#revokedAt = performance.now();
+  }
+
+  stepDone(step: Step): void {
+    if (revokesAccess(step)) this.#revokedAt = performance.now();
+  }
+
+  get sinceRevocationMs(): number | undefined {
+    return this.#revokedAt === undefined ? undefined : performance.now() - this.#revokedAt;
   }
 
   /** Returns whether a node's agent did not run before this run. */
