@@ -32,6 +32,7 @@ import {
   rangeDocument,
   rootScript,
   SHORT_TIMERS,
+  STEADY_LEADER,
   serverAndClient,
   sharedContext,
   statusOf,
@@ -69,7 +70,8 @@ describe('three servers, of which two are gone', () => {
     rootScript(topology, 'docker01', 'docker exec consul01 consul kv get kept');
 
   beforeAll(async () => {
-    topology = await rangeDocument({ image: CONSUL });
+    // The recovered server is its own majority, and elects itself as soon as a heartbeat of the returned servers is late.
+    topology = { ...(await rangeDocument({ image: CONSUL })), ...STEADY_LEADER };
     writeFileSync(file, serialiseTopology(topology));
     await bareHosts(topology);
     expect((await applyTo(topology)).summary.result).toBe('done');
