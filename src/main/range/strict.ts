@@ -16,6 +16,15 @@ const HOST_KEYS = [
 /** Does what `loginctl enable-linger` does. Otherwise each login after a pause starts root's service manager again. */
 const LINGER = 'mkdir -p /var/lib/systemd/linger && touch /var/lib/systemd/linger/root';
 
+/** systemd runs its generators at every reload. Most set up disks, consoles and boot options, which these hosts do not have. */
+const FEWER_GENERATORS = "find /lib/systemd/system-generators -type f ! -name '*sysv*' -delete";
+
+/** Docker starts several Go programs for each container, and they spend much of their short lives collecting garbage. */
+const FEWER_COLLECTIONS = ['docker', 'containerd'].map((unit) => {
+  const folder = `/lib/systemd/system/${unit}.service.d`;
+  return `mkdir -p ${folder} && printf '[Service]\\nEnvironment=GOGC=400\\n' >${folder}/raftyard-gc.conf`;
+});
+
 /**
  * Gives a host one processor, like a small virtual machine: its many short programs then need about a quarter less processor time. Hosts
  * take turns, as do the ranges `NAME`, `NAME-2` and so on.
@@ -33,6 +42,8 @@ export const strictCommands = (host: RangeStateHost): string[] => [
   ...(host.name === 'docker01' ? ['ln -sf bash /bin/sh'] : []),
   ...HOST_KEYS,
   LINGER,
+  FEWER_GENERATORS,
+  ...FEWER_COLLECTIONS,
   onOneProcessor(host.container),
   // Docker rewrites the file at each start, and programs can run before the host's own unit does.
   `echo nameserver ${strictNameServer(host)} >/etc/resolv.conf`,
