@@ -37,11 +37,12 @@ const does =
 
 /** Returns `3 servers and 1 client` for the steps that create containers. */
 export function agentsByRole(steps: readonly Step[]): Message {
-  const servers = steps.filter(
-    ({ action }) => action.kind === 'container-run' && action.container.command.includes('-server'),
-  ).length;
+  const servers = steps.filter(startsServer).length;
   return rolesIn(servers, steps.length - servers);
 }
+
+export const startsServer = ({ action }: Step): boolean =>
+  action.kind === 'container-run' && action.container.command.includes('-server');
 
 /** Returns `3 servers and 1 client`. */
 export function rolesIn(servers: number, count: number): Message {

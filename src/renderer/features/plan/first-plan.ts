@@ -2,7 +2,7 @@
 import { optInHostsOf } from '../../../shared/capabilities/dns/plan/opt-in-hosts.js';
 import { groupBy } from '../../../shared/group-by.js';
 import type { PlanView } from '../../../shared/ipc/index.js';
-import { dockerRestartsOf } from '../../../shared/plan/outline.js';
+import { dockerRestartsOf, startsServer } from '../../../shared/plan/outline.js';
 import { isNewCluster } from '../../../shared/plan/request/notes.js';
 import type { Plan, PlanIssue, Step } from '../../../shared/plan/types.js';
 import { english, type Message, msg } from '../../../shared/text/index.js';
@@ -31,10 +31,7 @@ export function hostLines(plan: Plan): HostLine[] {
     return msg`starts in a container`;
   };
   const lines = lanesOf(plan).map(({ host, steps }) => {
-    const isServer = steps.some(
-      ({ action }) => action.kind === 'container-run' && action.container.command.includes('-server'),
-    );
-    const role = isServer ? msg`server` : msg`client`;
+    const role = steps.some(startsServer) ? msg`server` : msg`client`;
     return { hosts: [host], steps, text: msg`${role} · ${dockerOn(host)}` };
   });
   if (lines.length <= MAX_LINES) return lines;

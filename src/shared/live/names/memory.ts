@@ -112,20 +112,20 @@ export class NameMemory {
   /** @param dismissedAt returns when the user last dismissed the service with a {@link serviceKey} */
   constructor(readonly dismissedAt: (key: string) => number | undefined = () => undefined) {}
 
+  get #names(): Known[] {
+    return [...this.#datacenters.values()].flatMap(({ names }) => [...names.values()]);
+  }
+
   /** The services that must be read although their checks pass. */
   get followed(): Pick<Name, 'datacenter' | 'service'>[] {
-    return [...this.#datacenters.values()].flatMap(({ names }) =>
-      [...names.values()].filter(({ state }) => state !== 'up'),
-    );
+    return this.#names.filter(({ state }) => state !== 'up');
   }
 
   /** The instances whose names stay down. */
   get #reaped(): AbsentInstance[] {
-    const all = [...this.#datacenters.values()]
-      .flatMap(({ names }) => [...names.values()])
-      .flatMap((name) =>
-        name.outage?.isReaped ? name.outage.atFault.map((one) => ({ ...one, ...name })) : [],
-      );
+    const all = this.#names.flatMap((name) =>
+      name.outage?.isReaped ? name.outage.atFault.map((one) => ({ ...one, ...name })) : [],
+    );
     return [...groupBy(all, (one) => serviceKey(one) + instanceKey(one)).values()].map((names) => {
       const [{ datacenter, service, node, id }] = names;
       return {
@@ -175,9 +175,9 @@ export class NameMemory {
       if (answers) returned.push(name);
       if (answers || this.#awaited.size > MAX_AWAITED) this.#awaited.delete(key);
     }
-    const crashed = [...this.#datacenters.values()]
-      .flatMap(({ names }) => [...names.values()])
-      .filter(({ outage }) => outage?.atFault.some(({ standing }) => standing === 'crashed'));
+    const crashed = this.#names.filter(({ outage }) =>
+      outage?.atFault.some(({ standing }) => standing === 'crashed'),
+    );
     for (const { datacenter, service, tag } of [...gone, ...crashed])
       if (tag === undefined) this.#awaited.set(keyOf({ datacenter, service }), { datacenter, service });
     return returned;
