@@ -103,9 +103,10 @@ describe('systemd units', () => {
     story.changeComputer();
     expect(await story.fail('restart', ...all)).toMatch(/has done: node1 .*service:web is critical/);
     const plan = (...more: string[]) => story.run(0, 'restart', '--all', '--dry-run', ...more);
-    expect(await plan('--from-start')).not.toContain('unfinished');
+    const startsOver = /Restarts node1, node2\..*This plan takes its place/s;
+    expect(await plan('--from-start')).toMatch(startsOver);
     await server.run(`echo 'log_level = "debug"' >/etc/consul.d/z.hcl`);
-    expect(await plan()).not.toContain('unfinished');
+    expect(await plan()).toContain('Restarts node1, node2.');
 
     for (const machine of [server, client]) await machine.run('rm /etc/consul.d/z.hcl');
     expect(await story.run(0, 'restart', '--yes', ...all)).toContain(
