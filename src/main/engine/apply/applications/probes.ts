@@ -1,3 +1,4 @@
+/** Requests that an application on the agent's host could make. Those that succeed before a change must succeed after it. */
 import { toEnvelope } from '../../../../shared/errors.js';
 import { msg, type Text } from '../../../../shared/text/index.js';
 import { consulApi } from '../../../consul/client.js';

@@ -1,5 +1,4 @@
 /** What an agent itself reports about the applications on its node, and what the catalog has of that. */
-
 import { DESIRED_PARTS } from '../../../../shared/desired/capabilities.js';
 import type { Reading } from '../../../../shared/reading.js';
 import { consulApi, type HealthCheck, type Self } from '../../../consul/client.js';

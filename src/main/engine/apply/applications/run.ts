@@ -1,5 +1,4 @@
 /** What the application checks of one run share: what may be lost, whose turn it is, and the results for the summary. */
-
 import { currentOverlappingToken } from '../../../../shared/desired/acl.js';
 import { agentToken } from '../../../../shared/desired/index.js';
 import { traitsOf } from '../../../../shared/plan/step-kinds.js';
