@@ -1,7 +1,7 @@
 /** Lists the ways in which a running agent's HTTP API may be reached, and describes the agent for the key `unmanaged`. */
 
 import { posix } from 'node:path';
-import { API_PORT } from '../../../shared/consul/index.js';
+import { API_PORT, imageFamily } from '../../../shared/consul/index.js';
 import { text } from '../../../shared/topology/lenient.js';
 import type { UnmanagedAgent } from '../../../shared/topology/unmanaged.js';
 import { isIpAddress, isLoopback, isPort, isUnspecified } from '../../../shared/values/index.js';
@@ -96,6 +96,22 @@ export function routesTo(agent: RunningAgent, seen: readonly Listening[]): Route
       .flatMap(routesOf)
       .flatMap(secured),
   ]);
+}
+
+/** Returns whether an agent's container keeps the API on its own loopback, which is Consul's default. */
+function hasDefaultAddress(agent: RunningAgent): boolean {
+  const { container, env, unread } = agent;
+  if (container === undefined || imageFamily(container.image).listensEverywhere) return false;
+  const written = settingOf(agent, 'addresses.http', 'addresses.https', 'client_addr');
+  return written === undefined && unread.length === 0 && !env['CONSUL_CLIENT_INTERFACE'];
+}
+
+/** Returns the route to an agent whose routes could not all be tried. An agent that requires no client certificate ignores one. */
+export function likeliestRoute(agent: RunningAgent): Route | undefined {
+  const closed = agent.pid > 0 && hasDefaultAddress(agent) ? agent.container?.address : undefined;
+  const routes = routesTo(agent, []).filter(({ address }) => address !== closed);
+  const [first] = routes;
+  return (first?.https && routes.find(({ certFile }) => certFile !== undefined)) || first;
 }
 
 /** Returns the file with a binary's log, unless the journal has it. */

@@ -13,7 +13,7 @@ import { settingsOf } from '../../../probes/agent/settings.js';
 import { askAgent } from '../../import/agent.js';
 import { answers } from '../../import/describe.js';
 import { mayReceiveTokens } from '../../import/owner.js';
-import { type Route, routesTo, unmanagedOf } from '../../import/routes.js';
+import { likeliestRoute, unmanagedOf } from '../../import/routes.js';
 import type { FoundAgent, Machine } from './machine.js';
 
 /** Containers that stopped within this time of each other are taken to have run together. */
@@ -33,13 +33,6 @@ export interface Described {
   readonly topology: Topology;
   /** By the name of its entry in the topology's `hosts`. */
   readonly agents: ReadonlyMap<string, Pick<Candidate, 'machine' | 'found' | 'trusted'>>;
-}
-
-/** Returns the route to an agent whose routes could not all be tried. An agent that requires no client certificate ignores one. */
-function likeliestRoute(found: FoundAgent): Route | undefined {
-  const routes = routesTo(found, []);
-  const [first] = routes;
-  return (first?.https && routes.find(({ certFile }) => certFile !== undefined)) || first;
 }
 
 /** @param withinMs limits the search through all routes: a frozen agent would take a timeout on each of its ports */
