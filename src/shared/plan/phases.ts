@@ -18,6 +18,7 @@ import { dataIssues } from './cluster/migration-issues.js';
 import { addNodeRegistration } from './cluster/node-ids.js';
 import { addBackupContainerRemovals } from './cluster/old-containers.js';
 import { noteOldHosts } from './cluster/old-hosts.js';
+import { onlyServerAddressIssues } from './cluster/only-server-address.js';
 import { addInOrder, type MakeTokens } from './cluster/order.js';
 import { hostsWithList } from './cluster/peer-lists.js';
 import { reportReturned } from './cluster/returned.js';
@@ -330,6 +331,7 @@ export const APPLY = {
   checkDocument,
   checkListen,
   checkIpv6: phase(ipv6Issues),
+  checkOnlyServerAddress: phase(onlyServerAddressIssues),
   checkRuntime,
   checkSettings,
   checkVersions,

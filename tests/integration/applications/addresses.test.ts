@@ -10,6 +10,7 @@ import { firstBroken } from '../../../src/shared/live/lookup-path.js';
 import { english } from '../../../src/shared/text/index.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Host, Node, Topology } from '../../../src/shared/topology/types.js';
+import { reaches } from '../../../src/shared/values/index.js';
 import { Relay } from '../../bench/lib/relay.mjs';
 import {
   expectNoChange,
@@ -27,6 +28,7 @@ import {
   applyTo,
   bareHosts,
   CONSUL,
+  consulVersion,
   firstNodes,
   planFor,
   rangeText,
@@ -130,13 +132,20 @@ privatePorts: [consul, 8080-8089]
       );
     });
 
-    it('change for the only server, whose client follows it', async () => {
+    it('change for the only server, whose client follows it, if Consul allows that', async () => {
       const before = serverAndClient(base);
       await serve('docker02', 'web', '8080');
       await apply(before);
       const after = withHosts(before, ({ name }) =>
         name === 'docker01' ? { advertise: privateAddress(name) } : {},
       );
+      if (!reaches(consulVersion(), '1.9.0')) {
+        const { issues } = await planFor(after, { secrets: secrets.forPlan() }, secrets);
+        expect(issues).toContainEqual(
+          expect.objectContaining({ code: 'version-fault', severity: 'blocker' }),
+        );
+        return;
+      }
       await apply(after);
       await expectSettled(after);
       await untilResolved('app.service.consul', privateAddress('docker01'));

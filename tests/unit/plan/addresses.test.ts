@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { privateCandidates } from '../../../src/shared/features/inventory/advertise.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
+import { english } from '../../../src/shared/text/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { bareFacts } from './fixture.js';
 import { onEach } from './moving.js';
@@ -69,6 +70,24 @@ it.each([
     secure: { gossip: true, tls: true, acl: true },
   };
   expect(issuesToResolve(planApply(topology, bareFacts(topology)))).toContain(issue);
+});
+
+it.each([
+  { version: '1.8.7', count: 1, keepsOld: true, expected: ['blocker'] },
+  { version: '1.8.7', count: 1, keepsOld: false, expected: ['warning'] },
+  { version: '1.8.7', count: 1, keepsOld: true, peers: ['10.0.0.1:8300'], expected: [] },
+  { version: '1.8.7', count: 3, keepsOld: true, expected: [] },
+  { version: '1.9.1', count: 1, keepsOld: true, expected: [] },
+])('reports an address that Raft would keep: %j', ({ version, count, keepsOld, peers, expected }) => {
+  const topology = { ...servers(count), image: `hashicorp/consul:${version}` };
+  const facts = withAgents(deployed(topology), (agent) => ({
+    ...agent,
+    version,
+    peers: peers ?? agent.peers,
+  }));
+  const { issues } = planApply(advertising(topology, inner), withInner(facts, keepsOld));
+  const found = issues.filter(({ message }) => english(message).startsWith('Raft would keep'));
+  expect(found.map(({ severity }) => severity)).toEqual(expected);
 });
 
 it('offers the private addresses of a host, but none of a container bridge', () => {
