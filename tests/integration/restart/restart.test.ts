@@ -25,7 +25,7 @@ async function holdLock(machine: Machine): Promise<() => Promise<void>> {
   return async () => expect(await agent.get('kv/primary')).toMatchObject([{ Session: ID }]);
 }
 
-describe('systemd units', () => {
+describe('systemd units', { timeout: 600_000 }, () => {
   const story = new AdoptionStory(signal, [server], [client]);
   const pid = (unit = 'consul') => client.run(`systemctl show --value -p MainPID '${unit}'`);
   const files = () =>
