@@ -1,6 +1,7 @@
 /** Explains why a plan is not the one that the user approved. Pure. */
 import { english, type Message, msg, nameList } from '../text/index.js';
 import type { Facts } from './facts.js';
+import { lastingIssues } from './identity.js';
 import { factsDigest } from './relevant.js';
 import { changesHost } from './step-kinds.js';
 import type { Plan, PlanIssue, Step } from './types.js';
@@ -43,7 +44,11 @@ export function differenceOf(approved: Planned, current: Planned): Message {
     factsDigest({ [host]: before[host] ?? found }) === factsDigest({ [host]: found }) ? [] : host,
   );
   if (hosts.length > 0) return msg`containers, files or settings on ${nameList(hosts)} are different now`;
-  return leadersIn(before) === leadersIn(now)
-    ? msg`the details or the order of the steps are different now`
-    : msg`another server is the leader now, which changes the order of the steps`;
+  if (leadersIn(before) !== leadersIn(now))
+    return msg`another server is the leader now, which changes the order of the steps`;
+  const [shown, found] = [lastingIssues(approved.plan.issues), lastingIssues(current.plan.issues)];
+  const gone = firstNew(shown, found, issueKey);
+  if (gone !== undefined) return msg`the plan no longer says “${gone.message}”`;
+  const note = firstNew(found, shown, issueKey);
+  return note?.message ?? msg`the details or the order of the steps are different now`;
 }

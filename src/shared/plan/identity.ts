@@ -51,6 +51,10 @@ const TRANSIENT: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'registrar-image-old',
 ]);
 
+/** Returns the issues on which a plan's ID depends. */
+export const lastingIssues = <Issue extends Pick<PlanIssue, 'code'>>(issues: readonly Issue[]): Issue[] =>
+  issues.filter(({ code }) => !TRANSIENT.has(code));
+
 /** Returns the distinct combinations of severity, code and subject. */
 function issueKeys(issues: PlanContent['issues']): string[] {
   const keys = issues.map(({ severity, code, host, node, address }) =>
@@ -115,7 +119,7 @@ export function planId(plan: PlanContent): string {
     turn,
     actions[index],
   ]);
-  const issues = issueKeys(plan.issues.filter(({ code }) => !TRANSIENT.has(code)));
+  const issues = issueKeys(lastingIssues(plan.issues));
   // Steps of a large plan share long lists of steps to wait for.
   const fold = oncePer((list: object) => digestOf(list));
   const parts = steps.map((step) =>
