@@ -157,6 +157,15 @@ const renumber = (host: string, from: string, to: string): Promise<string> =>
     `ip addr del ${from}/24 dev private0; ip addr add ${to}/24 dev private0; docker restart -t 0 $(docker ps -q -f label=raftyard.cluster)`,
   );
 
+/** Waits until the first host has a leader without the server at this address. A plan from before that would be outdated. */
+const untilMissed = (address: string): Promise<unknown> =>
+  until(`the loss of ${address}`, 120_000, async () => {
+    const members = JSON.parse(await onRented(HOME, curl('agent/members')));
+    expect(members).not.toContainEqual(expect.objectContaining({ Addr: address, Status: 1 }));
+    const leader = JSON.parse(await onRented(HOME, curl('status/leader')));
+    return leader !== '' && leader !== `${address}:8300`;
+  });
+
 const leased = (host: string, offset: number): string =>
   privateAddress(host).replace(/\d+$/, (last) => String(Number(last) + offset));
 
@@ -327,6 +336,7 @@ describe('a server’s address', () => {
     'follows DHCP',
     async () => {
       await renumber(THIRD, privateAddress(THIRD), leased(THIRD, 100));
+      await untilMissed(privateAddress(THIRD));
       await expectNoLostWrite('leased', () =>
         apply(advertising((host) => (host === THIRD ? leased(THIRD, 100) : undefined))),
       );
