@@ -22,6 +22,7 @@ it.each([
   ['client_addr', { config: { client_addr: '0.0.0.0' } }, {}, ON_BRIDGE],
   ['addresses.http', { config: { addresses: { http: '0.0.0.0' } } }, {}, ON_BRIDGE],
   ['CONSUL_CLIENT_INTERFACE', { env: { CONSUL_CLIENT_INTERFACE: 'eth0' } }, {}, ON_BRIDGE],
+  ['an empty interface name', { env: { CONSUL_CLIENT_INTERFACE: '' } }, {}, { ...ON_HOST, inside: true }],
   ['an unreadable file', { unread: [{ path: '/consul/config/agent.hcl' }] }, {}, ON_BRIDGE],
   ['an image that listens everywhere', {}, { image: 'progrium/consul' }, ON_BRIDGE],
   ['a published port', {}, { info: PUBLISHED }, ON_HOST],

@@ -103,7 +103,8 @@ function hasDefaultAddress(agent: RunningAgent): boolean {
   const { container, env, unread } = agent;
   if (container === undefined || imageFamily(container.image).listensEverywhere) return false;
   const written = settingOf(agent, 'addresses.http', 'addresses.https', 'client_addr');
-  return written === undefined && unread.length === 0 && !('CONSUL_CLIENT_INTERFACE' in env);
+  const { CONSUL_CLIENT_INTERFACE: clientInterface = '' } = env;
+  return written === undefined && unread.length === 0 && clientInterface === '';
 }
 
 /** Returns the route to an agent whose routes could not all be tried. An agent that requires no client certificate ignores one. */
