@@ -148,8 +148,9 @@ function afterRevocation(
   const wait = cached + (period ?? USUAL_PERIOD_MS) + 2000 - sinceRevocationMs;
   const isLong = wait > LONGEST_MS;
   // The registrar reports Docker's health checks through a long TTL, and the run has given it its token.
-  const ofRegistrar = now.services.some((one) => one.id === is.serviceId && isFromRegistrar(one));
-  if (isLong && ofRegistrar && isTtl(is, before)) return undefined;
+  const isLongTtl = isLong && isTtl(is, before);
+  if (isLongTtl && now.services.some((one) => one.id === is.serviceId && isFromRegistrar(one)))
+    return undefined;
   return {
     kind: 'unproven',
     message: msg`the result of the check ${is.check} may be older than the change of tokens`,
