@@ -9,6 +9,7 @@ import type { Listening } from '../../host/sockets.js';
 import { settingOf } from '../../probes/agent/agent-config.js';
 import type { AgentContainer } from '../../probes/agent/containers.js';
 import type { RunningAgent } from '../../probes/agent/discovery.js';
+import { interfaceFor } from '../../probes/agent/next-start.js';
 
 export interface Route extends Listening, Pick<UnmanagedAgent, 'inside' | 'https' | 'certFile' | 'keyFile'> {}
 
@@ -103,8 +104,7 @@ function hasDefaultAddress(agent: RunningAgent): boolean {
   const { container, env, unread } = agent;
   if (container === undefined || imageFamily(container.image).listensEverywhere) return false;
   const written = settingOf(agent, 'addresses.http', 'addresses.https', 'client_addr');
-  const { CONSUL_CLIENT_INTERFACE: clientInterface = '' } = env;
-  return written === undefined && unread.length === 0 && clientInterface === '';
+  return written === undefined && unread.length === 0 && !interfaceFor('client', env);
 }
 
 /** Returns the route to an agent whose routes could not all be tried. An agent that requires no client certificate ignores one. */

@@ -26,6 +26,10 @@ export interface NextStart {
 export const isOfficial = ({ Config }: Info): boolean =>
   hasOfficialEntrypoint([Config.Entrypoint ?? []].flat());
 
+/** Returns the network interface whose address the official entrypoint passes to `-bind` or `-client`; empty if there is none. */
+export const interfaceFor = (flag: string, env: Readonly<Record<string, string>>): string =>
+  env[`CONSUL_${flag.toUpperCase()}_INTERFACE`] ?? '';
+
 /** Returns the arguments with which a container starts its agent; undefined if only a script knows them. */
 export function containerArgv(info: Info): readonly string[] | undefined {
   const words = [info.Path, ...info.Args];
@@ -35,7 +39,7 @@ export function containerArgv(info: Info): readonly string[] | undefined {
     return [words.find((word) => /^\S*\/consul$/.test(word)) ?? 'consul', 'agent', ...options];
   const env = variablesOf(info.Config.Env ?? []);
   const addresses = ['bind', 'client'].flatMap((flag) => {
-    const name = env[`CONSUL_${flag.toUpperCase()}_INTERFACE`];
+    const name = interfaceFor(flag, env);
     return name ? `-${flag}={{ GetInterfaceIP "${name}" }}` : [];
   });
   return [
