@@ -183,7 +183,9 @@ it('finds a second datacenter, and reports its loss and that of quorum', async (
   expect((await readKv(new Keys(cluster, topology, 'east'), '')).keys).toEqual(['only-east']);
   expect((await cli(['snapshot', 'save', file, '--datacenter', 'east'])).stdout).toContain('Saved east');
   await compose('kill', 'east1');
-  expect((await cli(['status', file])).stdout).toMatch(/: health unknown.*the state of east is unknown/s);
+  expect((await cli(['status', file])).stdout).toMatch(
+    /: unhealthy.*the state of east is unknown.*dc1 (cannot query east|and east cannot reach each other)/s,
+  );
   await compose('kill', 'server2', 'server3');
   await expect.poll(() => state()?.problems.map(({ code }) => code), SOON).toContain('quorum-lost');
   await compose('kill', 'server1');
