@@ -27,14 +27,23 @@ const WITH_FIREWALLD =
 /** It comes first, so that its check runs after every other hook of a file. */
 const NO_WARNINGS = 'tests/node-warnings.ts';
 
-/** The parts of a run import the same sources, and each would otherwise compile them again. */
-const COMPILED_ONCE = { experimental: { fsModuleCache: true } };
+const LESS_COMPILING = {
+  // The parts of a run import the same sources, and each would otherwise compile them again.
+  experimental: { fsModuleCache: true },
+  // Tests run much code only briefly. By default, V8 spends a quarter of their time on optimizing it and collecting young garbage.
+  execArgv: [
+    '--no-turbo-inlining',
+    '--no-flush-bytecode',
+    '--min-semi-space-size=64',
+    '--max-semi-space-size=64',
+  ],
+};
 
 /** Loading the product's modules takes seconds, so a worker keeps them between files. */
-const SHARED_MODULES = { ...COMPILED_ONCE, isolate: false, setupFiles: [NO_WARNINGS, 'tests/each-file.ts'] };
+const SHARED_MODULES = { ...LESS_COMPILING, isolate: false, setupFiles: [NO_WARNINGS, 'tests/each-file.ts'] };
 
 const WITH_SHORTCUTS = {
-  ...COMPILED_ONCE,
+  ...LESS_COMPILING,
   isolate: false,
   setupFiles: [NO_WARNINGS, 'tests/each-file.ts', 'tests/take-shortcuts.ts'],
 };
@@ -64,7 +73,7 @@ export default defineConfig({
       {
         test: {
           name: 'unit',
-          ...COMPILED_ONCE,
+          ...LESS_COMPILING,
           include: ['tests/unit/**/*.test.ts'],
           globalSetup: ['tests/temporary.ts'],
           setupFiles: [
