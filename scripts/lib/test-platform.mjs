@@ -57,6 +57,7 @@ const POSIX = [
   'cli/secrets',
   'cli/usage',
   'cluster/certificates',
+  'cluster/crash-reason',
   'export/export',
   'features/pull/cli',
   'host/auth-methods',

@@ -234,6 +234,8 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
         /Failed to start Raft: [^\n]*(?:invalid|corrupt|checksum|mismatch|too small|snapshot|log not found|EOF)/i,
         'raft',
       ],
+      // https://github.com/hashicorp/raft-wal/issues/31 and https://github.com/hashicorp/consul/issues/2933
+      [/^panic: (?:sealed segment has no index block|log not found)/m, 'raft'],
       [/Failed to setup node ID/i, 'node-id'],
       [/Failed to configure keyring/i, 'serf/local.keyring'],
       [/failed decoding (?:service|persisted service) file/i, 'services'],

@@ -2,6 +2,7 @@
 
 import type Docker from 'dockerode';
 import { type LogCause, whyNotJoined, whyNotStarted } from '../../../shared/consul/index.js';
+import { lastMessages } from '../../../shared/consul/stack-trace.js';
 import type { ConnectionOf } from '../../host/with-host.js';
 import { logOf } from '../../probes/container/log.js';
 import type { NodeLocation } from './servers.js';
@@ -21,10 +22,7 @@ export async function whyExited(
 ): Promise<{ readonly cause?: LogCause; readonly words: string }> {
   const log = await logOf(container);
   const cause = whyNotStarted(log, name);
-  const text = log
-    .split('\n')
-    .slice(-MAX_LINES)
-    .join('\n')
+  const text = lastMessages(log, MAX_LINES)
     .slice(-MAX_CHARACTERS)
     // Callers continue the sentence.
     .replace(/\.$/, '');

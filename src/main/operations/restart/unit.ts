@@ -1,5 +1,6 @@
 /** Restarts the systemd service of an imported agent. */
 
+import { lastMessages } from '../../../shared/consul/stack-trace.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { quote } from '../../../shared/shell/quote.js';
 import { msg } from '../../../shared/text/index.js';
@@ -63,11 +64,11 @@ export async function assertUnitRuns(connection: HostConnection, name: string): 
   const unit = await readUnit(connection, name);
   if (!isStopped(unit) && unit.SubState !== 'auto-restart') return;
   const { stdout } = await connection.exec(
-    ['journalctl', '-q', '-o', 'cat', '-n', '4', `_SYSTEMD_UNIT=${name}`],
+    ['journalctl', '-q', '-o', 'cat', '-n', '100', `_SYSTEMD_UNIT=${name}`],
     { root: true },
   );
   const failure = msg`${name} exited after starting`;
-  if (stdout.trim() !== '') throw unitError(connection, failure, name, stdout);
+  if (stdout.trim() !== '') throw unitError(connection, failure, name, lastMessages(stdout, 4));
   // A unit with `StandardError=null` discards the reason.
   throw new RaftyardError('command-failed', failure, {
     host: connection.host.name,

@@ -1,4 +1,5 @@
 /** The steps of a handover that are shell functions. A run and the host's watchdog use the same ones. */
+import { STACK_LINE } from '../../../../../shared/consul/stack-trace.js';
 import { CLUSTER_LABEL } from '../../../../../shared/desired/labels.js';
 import { LOG_FILES } from '../../../../../shared/desired/log-store.js';
 import { DROP_IN_NAME } from '../../../../../shared/operations/adopt/steps.js';
@@ -54,6 +55,7 @@ export function stepValues({ cluster, record }: Pick<Site, 'cluster' | 'record'>
     aside_prefix: REPLACED_DATA,
     bolt_log: LOG_FILES.boltdb,
     wal_log: LOG_FILES.wal,
+    stack_line: STACK_LINE.source,
     stop_seconds: STOP_SECONDS,
     leader_seconds: LEADER_SECONDS,
     unit: unit?.unit ?? '',
