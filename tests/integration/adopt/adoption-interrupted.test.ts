@@ -1,7 +1,7 @@
 /** A host is left with one running agent, and with every write, if its handover is interrupted and nobody continues it. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import { startByHand } from '../../foreign/containers.js';
+import { imageThatRuns, startByHand } from '../../foreign/containers.js';
 import { agentsAfterWatchdog, machinesOf, removeAgents } from '../../foreign/hosts.js';
 import { AdoptionStory } from '../../foreign/story.js';
 import { startUnderSystemd } from '../../foreign/systemd.js';
@@ -63,7 +63,9 @@ for (const form of ['unit', 'container'])
 
     it('runs after a kill that leaves a crashing container', async () => {
       const text = readFileSync(story.file, 'utf8');
-      story.edit(() => ({ agentOptions: ['-protocol=99'] }));
+      // It takes as long to fail as on a busy host.
+      const image = await imageThatRuns(server, CONSUL, 'sleep 8');
+      story.edit(() => ({ image, agentOptions: ['-protocol=99'] }));
       await killAt(/going back to the old agent/);
       writeFileSync(story.file, text);
       expect(await ownRuns()).toBe(false);

@@ -148,6 +148,12 @@ const FAILED = { stage: 'copied', own: 'exited' };
 const NO_WAY_BACK = { ...ORIGINAL, fails: 'old', saved: true } as const;
 const failing = (call: string, stub: string): string => `case $* in ${call}) exit 1 ;; esac\n${stub}`;
 
+/** Returns stubs with which Docker restarts an agent after every third pause of the watchdog. */
+const crashingSlowly = (agent: 'old' | 'own') => ({
+  sleep: 'echo >>/run/pauses',
+  docker: `case $* in inspect*${agent}) touch /run/pauses; echo running $(($(wc -l </run/pauses) / 3)); exit ;; esac\n${DOCKER}`,
+});
+
 describe.each(POSIX_SHELLS)('under %s, the watchdog of a handover', (shell) => {
   // biome-ignore format: one case per line
   it.each<[string, State, string]>([
@@ -155,6 +161,8 @@ describe.each(POSIX_SHELLS)('under %s, the watchdog of a handover', (shell) => {
     ['does not start an invalid old agent', { ...ORIGINAL, old: 'invalid' }, '; original; old new'],
     ['keeps a running container', { stage: 'copied', own: 'running' }, 'start own; copied; old new'],
     ['goes back from a failed container, with its data', FAILED, 'remove own, start old; original; new new'],
+    ['goes back from a container that is slow to crash', { stage: 'copied', own: 'running', stubs: crashingSlowly('own') }, 'remove own, start old; original; new new'],
+    ['returns from an old agent that is slow to crash', { ...ORIGINAL, saved: true, stubs: crashingSlowly('old') }, 'start old, stop old, create own, start own; copied; old old'],
     ['starts a failed container if the old agent is invalid', { ...FAILED, old: 'invalid' }, 'start own; copied; old new'],
     ['returns to the container if the old agent fails', NO_WAY_BACK, 'start old, stop old, create own, start own; copied; old old'],
     ['keeps trying the old agent if no container was saved', { ...ORIGINAL, fails: 'old' }, 'start old; original; old new'],

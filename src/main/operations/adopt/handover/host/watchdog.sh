@@ -90,11 +90,20 @@ unit_step() { [ "$form" != unit ] || step "$1"; }
 
 # The decisions.
 
-# stays STATE START: succeeds if an agent runs for five seconds. It has three attempts: at boot, its address may be missing at first.
+# keeps_running STATE: succeeds if an agent runs for 20 seconds. On a busy host, one that cannot start takes many seconds to exit.
+keeps_running() {
+  first=$($1) || return
+  for _ in 1 2 3 4; do
+    sleep 5
+    now=$($1) && [ "$now" = "$first" ] || return
+  done
+}
+
+# stays STATE START: gives an agent three attempts to keep running. At boot, its address may be missing at first.
 stays() {
   for _ in 1 2 3; do
     $2
-    first=$($1) && sleep 5 && now=$($1) && [ "$now" = "$first" ] && return 0
+    keeps_running "$1" && return 0
     sleep 2
   done
   return 1
