@@ -179,6 +179,8 @@ await main(async () => {
     );
     return failed.length === 0 ? 0 : 1;
   } finally {
-    if (process.env.RAFTYARD_KEEP_RANGE !== '1') await rangeDown(name);
+    // The stories of adoption share a second range.
+    if (process.env.RAFTYARD_KEEP_RANGE !== '1')
+      for (const each of [`${name}-five`, name]) await rangeDown(each);
   }
 });
