@@ -44,17 +44,18 @@ function service(name: string, options: string, ports: readonly string[] = []) {
   return [name, { image: CONSUL, command: [...command, '-hcl', hcl], ports }];
 }
 
-async function call(token: string, path: string, body?: object): Promise<Response> {
+async function call(token: string, path: string, body?: object, timeoutMs = 2000): Promise<Response> {
   return await fetch(`http://127.0.0.1:${proxy.port}/consul/v1/${path}`, {
     headers: { 'x-consul-token': token },
     // A server keeps waiting for a leader that was killed during a request.
-    signal: AbortSignal.timeout(2000),
+    signal: AbortSignal.timeout(timeoutMs),
     ...(body === undefined ? {} : { method: 'PUT', body: JSON.stringify(body) }),
   });
 }
 
+/** Waits for each answer: Consul may still apply an abandoned request, and then refuses to create the same policy or token again. */
 const put = (path: string, body: object) =>
-  until(path, SOON.timeout, async () => (await call(management, path, body)).ok);
+  until(path, SOON.timeout, async () => (await call(management, path, body, SOON.timeout)).ok);
 
 beforeAll(async () => {
   await removeAgents([machine]);
