@@ -24,6 +24,7 @@ import {
 import { asVariable, filesOf } from './lib/consul-files.mjs';
 import { heading, main, root, run, Stop } from './lib/run.mjs';
 import { setUp } from './lib/setup.mjs';
+import { removeRanges } from './lib/test-ranges.mjs';
 
 const argv = process.argv.slice(2);
 const name = process.env.RAFTYARD_TEST_RANGE ?? 'compatibility';
@@ -132,7 +133,6 @@ await main(async () => {
 
   heading('Set-up');
   await setUp();
-  const { rangeDown } = await import('../dist/main/range/index.js');
   try {
     const files = [...consul, ...second];
     const images = await startHosts(files, suite);
@@ -179,8 +179,6 @@ await main(async () => {
     );
     return failed.length === 0 ? 0 : 1;
   } finally {
-    // The stories of adoption share a second range.
-    if (process.env.RAFTYARD_KEEP_RANGE !== '1')
-      for (const each of [`${name}-five`, name]) await rangeDown(each);
+    await removeRanges(name);
   }
 });

@@ -13,13 +13,12 @@
  * miss their deadlines. Lint has no deadlines, and runs beside the first parts at a low priority. RAFTYARD_TEST_RETRY=off disables retries.
  * The first failed part ends the run. The last line is `N passed, N failed`; exits with 1 on any failure.
  */
-import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
-import { join } from 'node:path';
 import { asVariable } from './lib/consul-files.mjs';
-import { has, main, npm, root, Stop } from './lib/run.mjs';
+import { has, main, npm, Stop } from './lib/run.mjs';
 import { needsOf, selectRun, vitestOptions } from './lib/test-parts.mjs';
 import { temporaryDirectoryEnv, unsupportedUnitTests } from './lib/test-platform.mjs';
+import { removeRanges } from './lib/test-ranges.mjs';
 import { TestReport } from './lib/test-report.mjs';
 import { downloadElectron, setUpTests, together } from './lib/test-setup.mjs';
 
@@ -39,15 +38,6 @@ async function rangeUp(consul) {
     if (error.name !== 'RaftyardError') throw error;
     throw new Stop([error.message, error.hint].filter(Boolean).join('\n'));
   }
-}
-
-/** Removes the ranges that have the name of this run's, unless asked to keep them. */
-async function rangesDown() {
-  if (process.env.RAFTYARD_KEEP_RANGE === '1' || !existsSync(join(root, 'dist'))) return true;
-  const { rangeDown, rangeNames } = await import('../dist/main/range/index.js');
-  for (const each of await rangeNames())
-    if (each === rangeName || each.startsWith(`${rangeName}-`)) await rangeDown(each);
-  return true;
 }
 
 async function runPart(report, part, run) {
@@ -87,7 +77,7 @@ async function runParts(report, run, needs) {
     if (needs.hosts || needs.window)
       await report.part('Practice hosts and Electron', async () => {
         // A run that was killed leaves its hosts with the faults that its tests had caused.
-        if (needs.hosts) await rangesDown();
+        if (needs.hosts) await removeRanges(rangeName);
         await together(needs.hosts && rangeUp(run.consul), needs.window && downloadElectron());
         return true;
       });
@@ -112,7 +102,11 @@ await main(async () => {
       });
       await runParts(report, run, needs);
     } finally {
-      if (needs.hosts) await report.part('Removing the practice hosts', rangesDown);
+      if (needs.hosts)
+        await report.part('Removing the practice hosts', async () => {
+          await removeRanges(rangeName);
+          return true;
+        });
     }
   });
 });
