@@ -36,6 +36,7 @@ const withGuard = (
   onEach(facts, (host) => ({
     ...host,
     containerApi: {
+      bridge: { interface: 'docker0', address: '172.17.0.1' },
       bridgeTrusted: true,
       guard: 'missing',
       watched: found.installed !== undefined,
@@ -133,6 +134,14 @@ describe('in a plan', () => {
       'api-guard',
     );
     expect(english(step?.before ?? '')).toBe('not private: 5432; still private: 6379');
+  });
+
+  it('name the API’s drop rule too if both are missing', () => {
+    const facts = applied({ state: 'missing', installed: { ...RULES, api: true } });
+    const [step] = stepsOfKind(planApply({ ...closed, api: 'containers' }, facts), 'api-guard');
+    expect(english(step?.before ?? '')).toBe(
+      'the rules for the private ports are missing or incomplete; the drop rule for port 8500 is missing or incomplete',
+    );
   });
 
   it('admit a joining host everywhere before its agent starts', () => {

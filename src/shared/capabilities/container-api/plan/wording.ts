@@ -45,9 +45,12 @@ export function differenceOf(had: Omit<GuardSettings, 'bridge'>, wanted: GuardSe
 export function stateOfGuard(facts: ReachableFacts, wanted: GuardSettings, isOutdated: boolean): Message {
   const { guard, watched, private: privatePorts } = facts.containerApi ?? {};
   const installed = installedOn(facts);
+  const missing: Message[] = [];
   if (installed !== undefined && privatePorts?.state !== 'set')
-    return msg`the rules for the private ports are missing or incomplete`;
-  if (wanted.api && guard !== 'set') return msg`the drop rule for port ${API_PORT} is missing or incomplete`;
+    missing.push(msg`the rules for the private ports are missing or incomplete`);
+  if (wanted.api && guard !== 'set')
+    missing.push(msg`the drop rule for port ${API_PORT} is missing or incomplete`);
+  if (missing.length > 0) return msg`${joinReasons(missing)}`;
   if (installed !== undefined && watched !== true)
     return msg`the rules for the private ports may not persist`;
   if (installed !== undefined) return differenceOf({ api: installed.api, private: installed }, wanted);
