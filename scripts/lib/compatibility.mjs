@@ -150,7 +150,7 @@ export function compatibilityPage(all) {
     '## Consul versions',
     '',
     'The tests in this table ran on Debian 12 hosts. Version 1.16.3 and those with the suffix `-criteo` were built from a public fork of Consul. The',
-    'latter lack two of Consul’s features that the tests do not use: checking for new releases, and cloud auto-join.',
+    'latter lack two of Consul’s features that the tests do not use: checking for new releases, and cloud auto-join. The fork’s 1.15.4 branch reports itself as 1.15.5.',
     '',
     ...results(versions),
     'The results for Consul 1.18 to 1.21 are older than Raftyard’s service discovery. They do not cover the resolver, the registrar or the API for',
