@@ -30,6 +30,10 @@ export interface TestRun {
   /** It is `npm test` without a choice of parts. */
   readonly quick: boolean;
   readonly more: boolean;
+  /** Slow files may be left for another commit. */
+  readonly takesTurns: boolean;
+  /** The files that are left for another commit. */
+  readonly leftOut?: readonly string[];
   readonly retry: boolean;
   readonly consul: readonly string[];
 }

@@ -93,7 +93,7 @@ const PARTS = [
 ];
 
 const NAMES = PARTS.map(({ name }) => name);
-const FLAGS = ['--all', '--more'];
+const FLAGS = ['--all', '--ci', '--more'];
 const WITH_VALUES = ['--part', '--area', '--shard', '--consul'];
 const USAGE = 'The options are --part NAME[,NAME…], --area NAME, --shard I/N and --consul FILE….';
 
@@ -157,7 +157,9 @@ export function selectRun(argv, env = process.env) {
   const given = wordsByOption(argv);
   const more = given.has('--more');
   const area = given.get('--area');
-  const all = more || given.has('--all') || area !== undefined;
+  const isWhole = more || given.has('--all') || area !== undefined;
+  const takesTurns = given.has('--ci') && !isWhole;
+  const all = isWhole || takesTurns;
   const shard = given.has('--shard') ? shardOf(given.get('--shard')) : undefined;
   const named = given.has('--part')
     ? partsNamed(given.get('--part'))
@@ -165,7 +167,7 @@ export function selectRun(argv, env = process.env) {
   const wanted = area === undefined ? named : partsOfArea(named, area);
   const parts = wanted.filter(({ project }) => project !== undefined || (shard?.startsWith('1/') ?? true));
   if (parts.length === 0) throw new Stop('Nothing to run: lint belongs to the first shard.');
-  const script = more ? 'npm run test:more' : all ? 'npm run test:all' : 'npm test';
+  const script = all ? `npm run test:${more ? 'more' : takesTurns ? 'ci' : 'all'}` : 'npm test';
   const selection = [
     ...(area === undefined ? [] : ['--area', ...area]),
     ...(given.has('--part') ? ['--part', wanted.map(({ name }) => name).join()] : []),
@@ -177,6 +179,7 @@ export function selectRun(argv, env = process.env) {
     shard,
     quick: !all && !given.has('--part'),
     more,
+    takesTurns,
     retry: retriesAreOn(env),
     consul: given.has('--consul') ? filesOf(['--consul', ...given.get('--consul')], '--consul') : [],
   };
@@ -199,7 +202,7 @@ export function needsOf({ parts, more }) {
 /** Returns Vitest's files, options and additional environment for one part of a run. */
 export function vitestOptions(
   { files = [], slowFiles = [], lanes },
-  { shard, quick, more, retry },
+  { shard, quick, more, retry, leftOut = [] },
   env = process.env,
 ) {
   return {
@@ -207,7 +210,7 @@ export function vitestOptions(
     args: [
       // A part can have fewer files than there are shards.
       ...(shard === undefined ? [] : [`--shard=${shard}`, '--passWithNoTests']),
-      ...(quick ? slowFiles.map((file) => `--exclude=${file}`) : []),
+      ...[...(quick ? slowFiles : []), ...leftOut].map((file) => `--exclude=${file}`),
     ],
     retry: retry && lanes !== undefined,
     env: {

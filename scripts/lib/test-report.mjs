@@ -11,6 +11,7 @@ import { heading, root, run, Stop, seconds } from './run.mjs';
 const FIRST_LINES = 4;
 const LAST_LINES = 16;
 
+const LEFT_OUT = 'Files left for another commit';
 const SLOWEST_FILES = 10;
 /** More failed files than this are not the effect of a busy machine. */
 const MAX_RETRIED_FILES = 6;
@@ -33,6 +34,14 @@ export class TestReport {
   #files = [];
   /** Files that this computer cannot run, and tests that skipped themselves, each with its reason. */
   #notRun = [];
+  /** The lines that name the files which are left for another commit. */
+  #leftOut = [];
+
+  /** Prints the files that this run leaves for another commit, now and in the summary. */
+  leaveOut(files) {
+    this.#leftOut = files.length === 0 ? ['None: every file runs.'] : files;
+    list(LEFT_OUT, this.#leftOut);
+  }
 
   /**
    * Runs one part and records its duration. An exception counts as one failure: a Stop prints its message, anything else its stack.
@@ -133,6 +142,7 @@ export class TestReport {
       'Slowest files',
       this.#files.slice(0, SLOWEST_FILES).map(({ file, took }) => `${seconds(took).padStart(11)}  ${file}`),
     );
+    list(LEFT_OUT, this.#leftOut);
     list('Not run on this computer', this.#notRun);
     list('Failures', this.#failures);
     const took = Date.now() - started;

@@ -17,6 +17,7 @@ describe('the options of a test run', () => {
   it.each([
     ['', 'lint story unit'],
     ['--all', 'lint story unit integration e2e packaging'],
+    ['--ci', 'lint story unit integration e2e packaging'],
     ['--more', 'lint story unit integration e2e packaging'],
     ['--part e2e,lint', 'lint e2e'],
     ['--all --part unit lint --part=launch,unit', 'lint unit launch'],
