@@ -18,6 +18,8 @@ interface Registration {
   /** A check's interval or TTL. */
   readonly periodMs?: number | undefined;
   readonly timeoutMs?: number | undefined;
+  /** How many failures in a row make a check critical. */
+  readonly threshold?: number | undefined;
 }
 
 export interface Stored {
@@ -33,7 +35,7 @@ const STRING = String.raw`"([^"\\]|\\.)*"`;
 
 /** Prints the registrations in `$dir` as `FILE:"FIELD":VALUE`. Headers stay on the host. @param token a pattern for the tokens to print */
 const printFields = (token: string): string =>
-  `grep -roE '"(ID|CheckID|Service)":${STRING}|"Token":${token}|"(Interval|Timeout|TTL|Expires)":[0-9]+' "$dir/services" "$dir/checks"`;
+  `grep -roE '"(ID|CheckID|Service)":${STRING}|"Token":${token}|"(Interval|Timeout|TTL|Expires|FailuresBeforeCritical)":[0-9]+' "$dir/services" "$dir/checks"`;
 
 /**
  * Arguments: the directory as the agent sees it, and its node ID. Goes through /proc, which serves containers and units alike. Tokens
@@ -86,14 +88,31 @@ function parse(output: string): Stored {
   const heartbeats = new Map<string, { ttlMs: number; isNew: boolean }>();
   for (const [
     file,
-    { ID, CheckID, Service, Token, Interval, Timeout, TTL, Expires, Modified, New },
+    {
+      ID,
+      CheckID,
+      Service,
+      Token,
+      Interval,
+      Timeout,
+      TTL,
+      Expires,
+      Modified,
+      New,
+      FailuresBeforeCritical = 1,
+    },
   ] of files) {
     // The agent ignores damaged files too.
     if ((ID ?? CheckID) === undefined) continue;
     const owner = { tokenless: Token === '', token: Token?.toString() };
     if (file.startsWith('services/')) services.set(String(ID), { ...owner, name: Service?.toString() });
     else if (!file.startsWith('checks/state/'))
-      checks.set(String(CheckID), { ...owner, periodMs: toMs(Interval ?? TTL), timeoutMs: toMs(Timeout) });
+      checks.set(String(CheckID), {
+        ...owner,
+        periodMs: toMs(Interval ?? TTL),
+        timeoutMs: toMs(Timeout),
+        threshold: Number(FailuresBeforeCritical),
+      });
     else
       heartbeats.set(String(CheckID), {
         ttlMs: Math.max(0, Number(Expires) - Number(Modified) || 0) * 1000,

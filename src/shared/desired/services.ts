@@ -49,7 +49,7 @@ function optionsOf(check: ServiceCheck): Settings {
   return Object.fromEntries(Object.entries(check).filter(([key]) => !own.includes(key)));
 }
 
-function notesOf(check: ServiceCheck): string {
+export function notesOf(check: ServiceCheck): string {
   const options = optionsOf(check);
   // A digest, since everyone can read the notes in the catalog.
   const more = Object.keys(options).length === 0 ? '' : `, options ${digestOf(options).slice(0, 8)}`;

@@ -61,6 +61,30 @@ more.describe('a secured sole server', () => {
     expect(await rootScript(base, 'docker01', 'ls /var/lib')).not.toContain('raftyard-baseline');
   });
 
+  it('calls no check verified that may be failing below its threshold', async () => {
+    const register = async (Name: string, FailuresBeforeCritical: number) => {
+      const Header = { 'X-Consul-Token': [secrets.value(READ_TOKEN)] };
+      const Check = { HTTP: `${API}/acl/token/self`, Header, Interval: '10s', Timeout: '1s' };
+      const service = { Name, Check: { ...Check, FailuresBeforeCritical } };
+      await request(`-X PUT -d '${JSON.stringify(service)}'`, 'agent/service/register');
+      await passes(Name);
+    };
+    const reset = async () => (await applyTo(documentWith(), { secrets, asked: 'reset-acl' })).summary;
+
+    await register('patient', 100);
+    expect(await reset()).toMatchObject({
+      result: 'done',
+      applications: { services: 1, checks: 1, unverified: [{ id: 'service:patient' }] },
+    });
+    await request('-X PUT', 'agent/service/deregister/patient');
+
+    await register('tolerant', 4);
+    const regressions = expect.arrayContaining([expect.objectContaining({ id: 'service:tolerant' })]);
+    expect(await reset()).toMatchObject({ result: 'partial', applications: { regressions } });
+    await request('-X PUT', 'agent/service/deregister/tolerant');
+    expect((await applyTo(documentWith(), { secrets })).summary.failed).toEqual([]);
+  }, 600_000);
+
   it('does not roll its services back to a token that the reset has revoked', async () => {
     const { summary } = await applyTo(documentWith({}, '127.0.0.1:1'), { secrets, asked: 'reset-acl' });
 

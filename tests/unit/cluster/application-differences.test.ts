@@ -6,15 +6,18 @@ import { type Comparison, differencesOf } from '../../../src/main/engine/apply/a
 import { keptOf, reportOf } from '../../../src/main/engine/apply/applications/kept.js';
 import type { AgentReport } from '../../../src/main/engine/apply/applications/report.js';
 import { ApplicationRun } from '../../../src/main/engine/apply/applications/run.js';
+import { thresholdsOn } from '../../../src/main/engine/apply/applications/thresholds.js';
 import type { Stored } from '../../../src/main/probes/stored-definitions.js';
 import { applicationToken } from '../../../src/shared/capabilities/applications/desired/acl.js';
 import { DESIRED_PARTS } from '../../../src/shared/desired/capabilities.js';
 import { agentToken } from '../../../src/shared/desired/index.js';
+import { notesOf } from '../../../src/shared/desired/services.js';
 import { tokensOf } from '../../../src/shared/plan/security/token-state.js';
 import type { PlanIssue, Step } from '../../../src/shared/plan/types.js';
 import { complete, unavailable } from '../../../src/shared/reading.js';
 import { msg } from '../../../src/shared/text/index.js';
 import { answer } from '../consul-client/stand-in.js';
+import { threeServers } from '../plan/fixture.js';
 
 const self = selfAnswer.parse(
   JSON.parse(answer('1.21.4', 'plain', { method: 'GET', path: '/v1/agent/self' }).body),
@@ -54,7 +57,11 @@ const empty = agent(null, { services: [] });
 const unread = { catalog: unavailable({ cause: 'failed', reason: 'No known Consul servers' }) };
 const stale = { catalog: agent(NOT_RUN).catalog };
 
-const REVOKED = { reload: true, sinceRevocationMs: 5000 };
+const REVOKED = { reload: true, sinceRevocationMs: 5000, thresholds: () => 1 };
+/** The document does not define the check. */
+const NOT_OURS = { ...REVOKED, thresholds: () => undefined };
+const registered = (threshold?: number) =>
+  agent({}, stored({ checks: new Map([['c', { tokenless: true, threshold }]]) }));
 const onClient = agent({}, { self: { ...self, server: false } });
 const dockerHealth = {
   ...ttl(true, 36e5),
@@ -106,7 +113,18 @@ const CASES: readonly (readonly [title: string, before: AgentReport, now: AgentR
   ['a request on a client that has cached the revoked token', onClient, onClient, 'unproven: nothing after 47 s', REVOKED],
   ['an hourly request after a revocation', agent(), agent({ interval: '1h' }), 'unproven: unverified after 0 s', REVOKED],
   ['an unknown interval after a revocation', agent(), agent({ interval: '' }), 'unproven: unverified after 27 s', REVOKED],
-  ['a TTL check after a revocation', ttl(true), ttl(true), 'unproven: nothing after 27 s', REVOKED],
+  ['a registered check without a threshold', registered(1), agent(), 'unproven: nothing after 17 s', NOT_OURS],
+  ['a registered check that is critical after 3 failures', registered(3), agent(), 'unproven: nothing after 87 s', NOT_OURS],
+  ['a threshold with a short timeout', registered(3), agent({ timeout: '1s' }), 'unproven: nothing after 60 s', NOT_OURS],
+  ['a threshold on a client', registered(3), onClient, 'unproven: nothing after 117 s', NOT_OURS],
+  ['a threshold that is too high to wait for', registered(10), agent(), 'unproven: unverified after 0 s', NOT_OURS],
+  ['a threshold in the document', agent(), agent(), 'unproven: nothing after 57 s', { ...REVOKED, thresholds: () => 2 }],
+  ['a threshold that an earlier release did not keep', registered(), agent(), 'unproven: unverified after 17 s', NOT_OURS],
+  ['a check from a file of the user, which may have a threshold', agent(), agent(), 'unproven: unverified after 17 s', NOT_OURS],
+  ['a new check whose result may be older than a revocation', agent(null), agent(), 'unproven: nothing after 57 s', { ...REVOKED, thresholds: () => 2 }],
+  ['a new check without output or result', agent(null), agent({ output: '' }), 'unproven: nothing after 22 s', REVOKED],
+  ['a new check without output, and with a threshold', agent(null), agent({ output: '' }), 'unproven: nothing after 57 s', { ...REVOKED, thresholds: () => 2 }],
+  ['a TTL check after a revocation', ttl(true), ttl(true), 'unproven: nothing after 27 s', NOT_OURS],
   ['a TCP check after a revocation', agent({ type: 'tcp' }), agent({ type: 'tcp' }), '', REVOKED],
   ['Docker’s health check after a revocation', dockerHealth, dockerHealth, '', REVOKED],
   ['an application that restarts with Docker', agent(), agent(FAILS), 'failing: regression after 60 s', { restartsApplications: true }],
@@ -133,6 +151,11 @@ describe('a kept baseline', () => {
       const restored = reportOf(JSON.parse(JSON.stringify(keep(before))), now);
       expect(compare(restored, now, more)).toEqual(compare(before, now, more));
     });
+
+  it('has the thresholds', () => {
+    const restored = reportOf(JSON.parse(JSON.stringify(keep(registered(3)))), agent());
+    expect(compare(restored, agent(), NOT_OURS)).toMatchObject([{ withinMs: 87_000 }]);
+  });
 
   it('has no output, notes, metadata or token', () => {
     const report = agent(
@@ -181,6 +204,26 @@ describe('the wait for the effects of a revocation', () => {
     const run = new ApplicationRun();
     run.stepDone({ action } as unknown as Step);
     expect(run.sinceRevocationMs !== undefined).toBe(expected);
+  });
+
+  it('takes the thresholds of services and nodes from the document', () => {
+    const check = { http: 'http://127.0.0.1/', interval: '5s' };
+    const checks = [check, { ...check, failures_before_critical: 4 }];
+    const services = [{ name: 'web', id: 'web', tags: [], meta: {}, checks }];
+    const config = { checks: [{ ...check, name: 'own', failures_before_critical: 2 }] };
+    const base = threeServers();
+    const datacenters = base.datacenters.map((one) => ({
+      ...one,
+      nodes: one.nodes.map((node) => (node.name === 'node1' ? { ...node, services, config } : node)),
+    }));
+    const asked = [
+      ...checks.map((one) => ({ check: 'service:web', notes: notesOf(one) })),
+      { check: 'own', notes: '' },
+      { check: 'other', notes: '' },
+    ];
+    const on = (node: string) => asked.map(thresholdsOn({ ...base, datacenters }, node));
+    expect(on('node1')).toEqual([1, 4, 2, undefined]);
+    expect(on('node2')).toEqual([undefined, undefined, undefined, undefined]);
   });
 
   it('begins again after an interrupted run', () => {

@@ -131,15 +131,20 @@ it('does not take the metadata of a service for its token, which stays on the ho
   write('proc/1/root/data/serf/local.snapshot', '');
   write('proc/1/root/data/services/a1', service('with', 'secret'));
   write('proc/1/root/data/services/b2', service('without', ''));
+  const check = (CheckID: string, FailuresBeforeCritical: number) =>
+    JSON.stringify({ Check: { CheckID }, ChkType: { FailuresBeforeWarning: 0, FailuresBeforeCritical } });
+  write('proc/1/root/data/checks/c3', check('plain', 0));
+  write('proc/1/root/data/checks/d4', check('tolerant', 3));
   const script = async (text: string, args: readonly string[]) => {
     const result = run(text.replace('/proc/', `${folder}/proc/`), args);
     expect(result.stdout).not.toContain('secret');
     return result;
   };
   const self = { paths: { data: '/data' }, tags: {} } as Parameters<typeof readStored>[1];
-  const { services } = await readStored({ script } as unknown as HostConnection, self);
+  const { services, checks } = await readStored({ script } as unknown as HostConnection, self);
   expect(Object.fromEntries(services)).toEqual({
     with: { name: 'web', tokenless: false },
     without: { name: 'web', token: '', tokenless: true },
   });
+  expect(Object.fromEntries(checks)).toMatchObject({ plain: { threshold: 1 }, tolerant: { threshold: 3 } });
 });

@@ -5,6 +5,7 @@ import { Check } from './check.js';
 import { BaselineFile } from './kept.js';
 import { record } from './record.js';
 import { findingsOn } from './run.js';
+import { thresholdsOn } from './thresholds.js';
 
 /** Each step that edits definitions has its own check. The others leave the checks running, as a reload does. */
 const OVER_THE_RUN = { reload: true, editsDefinitions: true, isFinal: true } as const;
@@ -39,7 +40,7 @@ export async function checkBaseline(
   const { sinceRevocationMs } = context.apply.applications;
   const traits =
     scope === 'run'
-      ? { ...OVER_THE_RUN, sinceRevocationMs }
+      ? { ...OVER_THE_RUN, sinceRevocationMs, thresholds: thresholdsOn(context.topology, node) }
       : { reload: file.earlier.every(({ reload }) => reload) };
   await new Check(context, node, traits, undefined, file).verify();
   return 'done';

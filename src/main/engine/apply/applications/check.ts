@@ -197,18 +197,22 @@ export class Check implements ApplicationCheck {
     const first = oldest && report ? reportOf(oldest, report) : before;
     run.accept(node, allowed);
     // The check of a restart has seen more than one at the end of the run, except for the effects of a revocation.
-    if (this.traits.isFinal !== true || run.agents.get(node)?.verified === undefined)
+    const earlier = run.agents.get(node);
+    if (this.traits.isFinal !== true || earlier?.verified === undefined)
       run.agents.set(node, {
         verified: verifiedIn(first, settled),
         unverified: [...(this.#isDown ? [] : (recorded?.gaps ?? [])), ...unverified],
       });
-    else
-      run.unverified.push(
-        ...findingsOn(
-          node,
-          unverified.filter(({ kind }) => kind === 'unproven'),
-        ),
-      );
+    else {
+      const unproven = unverified.filter(({ kind }) => kind === 'unproven');
+      run.unverified.push(...findingsOn(node, unproven));
+      const { services, checks } = earlier.verified;
+      const last = unproven.length === 0 ? undefined : verifiedIn(first, settled);
+      if (last !== undefined) {
+        const counts = { services: Math.min(services, last.services), checks: Math.min(checks, last.checks) };
+        run.agents.set(node, { ...earlier, verified: { ...earlier.verified, ...counts } });
+      }
+    }
     const pending = new Set(
       unverified
         .filter((one) => one.kind === 'pending' && !this.#isAllowed(one))

@@ -11,6 +11,7 @@ import { excerpt } from '../../../consul/refusals.js';
 import { toCheck } from '../../agents/answers.js';
 import type { Finding } from './regression.js';
 import { type AgentReport, healthyIn, isFromRegistrar } from './report.js';
+import type { Thresholds } from './thresholds.js';
 
 export interface Difference extends Finding {
   /** `pending` and `unsynced` normally end by themselves. `unproven`: it passes, but only with a restored or initial status. */
@@ -33,6 +34,8 @@ export interface ChangeTraits {
   readonly editsDefinitions?: boolean;
   /** The time since the revocation of a token that an application may have. */
   readonly sinceRevocationMs?: number | undefined;
+  /** Of the checks that the document defines. */
+  readonly thresholds?: Thresholds;
 }
 
 export interface Comparison extends ChangeTraits {
@@ -92,6 +95,11 @@ function timeoutOf({ check, timeout, notes }: AgentCheck, { stored }: AgentRepor
 
 const runsCommand = (type: string): boolean => type === 'script' || type === 'docker';
 
+/** A check may take its whole timeout to answer, and its next interval begins only then. */
+const cycleOf = (is: AgentCheck, before: AgentReport): number =>
+  (periodOf(is, before) ?? USUAL_PERIOD_MS) +
+  (timeoutOf(is, before) ?? DEFAULT_TIMEOUT_MS[runsCommand(is.type) ? 'command' : 'request']);
+
 /** Returns what is gone, unless its owner or the change itself has removed it. */
 function missing(comparison: Comparison): Difference[] {
   const { before, now, seen, editsDefinitions = false, restartsApplications } = comparison;
@@ -137,25 +145,34 @@ function missing(comparison: Comparison): Difference[] {
   ];
 }
 
-/** Returns the wait for a check that may pass only with a result from before a revocation. Consul does not tell when a check ran. */
+/**
+ * Returns the wait for a check that may pass only with a result from before a revocation. Consul does not tell when a check ran, and
+ * changes neither its status nor its output until it has failed as often as its threshold says. The threshold for a warning is never
+ * higher than that for critical. Source: StatusHandler in Consul's agent/checks/check.go
+ */
 function afterRevocation(
-  { before, now, sinceRevocationMs }: Comparison,
+  { before, now, sinceRevocationMs, thresholds }: Comparison,
   is: AgentCheck,
 ): Omit<Difference, 'id' | 'serviceId'> | undefined {
   if (sinceRevocationMs === undefined || WITHOUT_TOKEN.has(is.type)) return undefined;
   const period = periodOf(is, before);
   const cached = now.self.server ? 0 : TOKEN_CACHE_MS;
-  const wait = cached + (period ?? USUAL_PERIOD_MS) + 2000 - sinceRevocationMs;
+  const ttl = isTtl(is, before);
+  const threshold = ttl ? 1 : (thresholds?.(is) ?? before.stored?.checks.get(is.check)?.threshold);
+  const hasThreshold = threshold !== undefined && threshold > 1;
+  const untilCritical = hasThreshold ? threshold * cycleOf(is, before) : (period ?? USUAL_PERIOD_MS);
+  const wait = cached + untilCritical + 2000 - sinceRevocationMs;
   const isLong = wait > LONGEST_MS;
   // The registrar reports Docker's health checks through a long TTL, and the run has given it its token.
-  const isLongTtl = isLong && isTtl(is, before);
-  if (isLongTtl && now.services.some((one) => one.id === is.serviceId && isFromRegistrar(one)))
+  if (isLong && ttl && now.services.some((one) => one.id === is.serviceId && isFromRegistrar(one)))
     return undefined;
   return {
     kind: 'unproven',
-    message: msg`the result of the check ${is.check} may be older than the change of tokens`,
+    message: hasThreshold
+      ? msg`the check ${is.check} may be failing since the change of tokens, because it becomes critical only after ${threshold} failures`
+      : msg`the result of the check ${is.check} may be older than the change of tokens`,
     withinMs: isLong ? 0 : Math.max(0, wait),
-    outcome: period === undefined || isLong ? 'unverified' : 'nothing',
+    outcome: period === undefined || threshold === undefined || isLong ? 'unverified' : 'nothing',
   };
 }
 
@@ -175,8 +192,7 @@ function shortfall(
     ? msg`the check ${check} has not received a heartbeat yet`
     : msg`the check ${check} has not run yet`;
   const timeout = ttl ? 0 : timeoutOf(is, before);
-  // A healthy check may take its whole timeout to answer, and its next interval begins only then.
-  const cycle = period + (timeout ?? DEFAULT_TIMEOUT_MS[runsCommand(is.type) ? 'command' : 'request']);
+  const cycle = ttl ? period : cycleOf(is, before);
   const isLong = (wait: number): boolean => wait + grace > LONGEST_MS;
   if (rankOf(is) < (was === undefined ? 1 : rankOf(was))) {
     // An alias fails for as long as its target has no result.
@@ -203,14 +219,16 @@ function shortfall(
           outcome: 'regression',
         };
   }
-  if (reload && (ttl || was?.notes === is.notes)) return afterRevocation(comparison, is);
+  const revoked = afterRevocation(comparison, is);
+  if (reload && (ttl || was?.notes === is.notes)) return revoked;
   const hasResult = ttl
     ? (now.stored?.heartbeats.get(check)?.isNew ?? (output !== '' && output !== was?.output))
     : output !== '' && !(reload && output === was?.output);
-  if (hasResult) return undefined;
+  if (hasResult) return revoked;
   // A check that still passes after its period has had a heartbeat, or has run. This wait often lasts to its end, so only a
   // timeout that the definition states extends it.
   const wait = period + (timeout ?? 0);
+  if (revoked && (revoked.outcome === 'unverified' || revoked.withinMs > wait + 2000)) return revoked;
   return {
     kind: 'unproven',
     message: noResult,

@@ -15,7 +15,14 @@ const text = z.string();
 const texts = z.array(text);
 const status = z.object({ check: text, serviceId: text, status: text });
 const registrations = z.array(
-  z.tuple([text, z.object({ periodMs: z.number().optional(), timeoutMs: z.number().optional() })]),
+  z.tuple([
+    text,
+    z.object({
+      periodMs: z.number().optional(),
+      timeoutMs: z.number().optional(),
+      threshold: z.number().optional(),
+    }),
+  ]),
 );
 
 /** Only names and states: a check's output and notes, and a service's metadata, may contain secrets. */

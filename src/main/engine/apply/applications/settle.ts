@@ -132,8 +132,8 @@ export async function settle(
     for (const { id } of now.services) seen.services.add(id);
     for (const { check } of now.checks) {
       seen.checks.add(check);
-      // One that is critical now can pass only through a result.
-      if (!unproven.has(check)) proven.add(check);
+      // One that is critical now can pass only through a result. After a revocation, a cached token may still give that result.
+      if (!unproven.has(check) && traits.sinceRevocationMs === undefined) proven.add(check);
     }
     return found;
   }
