@@ -1,11 +1,13 @@
 #!/usr/bin/env node
 /**
  * npm run lint:sources: checks what the linter and compiler do not. Every message has a Chinese translation, and the catalog has no unused
- * entries; every IPC channel and event has both a sender and a receiver; only the runner confirms a change and records it.
+ * entries; every IPC channel and event has both a sender and a receiver; only the runner confirms a change and records it; a diagnosis
+ * advises an apply only with its action.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
+import { untaggedAdviceIn } from './lib/advice.mjs';
 import { hasWords, messagesIn, valuesOf } from './lib/messages.mjs';
 import { root } from './lib/run.mjs';
 
@@ -75,6 +77,12 @@ function deadChannels(source) {
 
 for (const { source } of files) {
   collectCalls(source);
+  for (const { node } of untaggedAdviceIn(source))
+    report(
+      source,
+      node,
+      "advice to apply needs suggest('apply'); list any other use of the word in scripts/lib/advice.mjs",
+    );
   for (const { template, node } of messagesIn(source)) messages.set(template, { source, node });
 }
 for (const { name, source } of files) if (name.startsWith(CONTRACT)) deadChannels(source);

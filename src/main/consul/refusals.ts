@@ -1,7 +1,14 @@
 /** Maps error responses of an agent to RaftyardErrors. */
 import { maskControls } from '../../shared/clean.js';
 import { type ErrorCode, RaftyardError } from '../../shared/errors.js';
-import { ifManaged, type Message, type MessageValue, msg, type Text } from '../../shared/text/index.js';
+import {
+  ifManaged,
+  type Message,
+  type MessageValue,
+  msg,
+  suggest,
+  type Text,
+} from '../../shared/text/index.js';
 import type { HttpResponse } from '../host/types.js';
 
 /** Returns the first line without control characters, for use in messages. */
@@ -110,7 +117,7 @@ export function unexpectedForm(host: string, path: string, issue?: Issue): Unrea
 }
 
 const RAISE_CONNECTIONS = ifManaged(
-  msg`Programs on this host have reached the agent’s connection limit per address. Raise limits.http_max_conns_per_client (default 200): add \`config: { limits: { http_max_conns_per_client: 1000 } }\` to the document, and apply.`,
+  msg`Programs on this host have reached the agent’s connection limit per address. Raise limits.http_max_conns_per_client (default 200): add \`config: { limits: { http_max_conns_per_client: 1000 } }\` to the document, and apply${suggest('apply')}.`,
   msg`Raise limits.http_max_conns_per_client (default 200) in the agent’s configuration.`,
 );
 const RAISE_RATE = ifManaged(

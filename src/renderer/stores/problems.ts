@@ -3,6 +3,7 @@
 import { type ProblemRows, problemRows } from '../../shared/doctor/overview.js';
 import { unfinishedFirst } from '../../shared/doctor/unfinished.js';
 import type { Edits, LiveProblemCode, LiveState } from '../../shared/live/index.js';
+import { isAboutData } from '../../shared/live/server-sets.js';
 import type { HostCheck } from '../../shared/plan/checks/index.js';
 import { causeOf, groupSimilar } from '../../shared/text/index.js';
 import type { DocumentModel, Finding, Topology } from '../../shared/topology/index.js';
@@ -83,6 +84,10 @@ export function useDiagnosis(): ProblemRows {
   const deploying = useRun(isDeploying);
   return useLive(({ liveState }) => (deploying ? NOTHING : diagnosisOf(liveState)));
 }
+
+/** Returns whether data is lost or the cluster is split, so that no button may advise an apply. */
+export const useApplyWaits = (): boolean =>
+  useLive(({ liveState }) => liveState?.problems.some(isAboutData) === true);
 
 const rank = ({ severity }: Finding): number => (severity === 'error' ? 0 : 1);
 

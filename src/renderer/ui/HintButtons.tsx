@@ -8,6 +8,7 @@ import { buttonOf } from '../commands/remedies.js';
 import { useSay } from '../i18n/index.js';
 import { useAdoptable } from '../stores/adoption.js';
 import { useDocument } from '../stores/document.js';
+import { useApplyWaits } from '../stores/problems.js';
 import { useRun } from '../stores/run.js';
 import styles from './parts.module.css';
 
@@ -40,9 +41,11 @@ export function RemedyButtons({ remedies, urgent = false }: RemedyButtonsProps) 
   const busy = useRun((state) => state.phase !== 'idle');
   const hasDocument = useDocument((state) => state.key !== null);
   const adoptable = useAdoptable();
+  const applyWaits = useApplyWaits();
   const buttons = remedies.flatMap((remedy) => {
     // The top bar has this button.
     if (adoptable && remedy.kind === 'hint' && remedy.action === 'adoption') return [];
+    if (applyWaits && remedy.kind === 'hint' && remedy.action === 'apply') return [];
     const button = buttonOf(remedy);
     const id = remedy.kind === 'hint' ? `hint-${remedy.action}` : `remedy-${remedy.kind}`;
     const key = JSON.stringify(remedy);

@@ -1,6 +1,6 @@
 /** Diagnoses from an agent's log why it fails to start or join. Pure. */
-import { ifManaged, type Message, msg } from '../text/index.js';
-import { suggest } from '../topology/text.js';
+import { ifManaged, type Message, msg, suggest } from '../text/index.js';
+import { suggest as closest } from '../topology/text.js';
 
 /** The cause of a failure, and what to do about it. */
 export interface LogCause {
@@ -33,22 +33,22 @@ const COMMON_KEYS =
   telemetry tls ui_config verify_incoming verify_outgoing verify_server_hostname`.split(/\s+/);
 
 function keyHint(key: string): Message {
-  const meant = COMMON_KEYS.includes(key) ? undefined : suggest(key, COMMON_KEYS);
+  const meant = COMMON_KEYS.includes(key) ? undefined : closest(key, COMMON_KEYS);
   return meant === undefined
     ? msg`Remove the key from the agent's configuration files, or use a version that has it.`
     : msg`Did you mean ${meant}? Correct the key in the agent's configuration files.`;
 }
 
 const FILE_HINT = ifManaged(
-  msg`Correct or remove the file on the host. The next apply restores files that Raftyard manages.`,
+  msg`Correct or remove the file on the host. The next apply restores files that Raftyard manages${suggest('apply')}.`,
   msg`Correct or remove the file on the host, then restart the agent.`,
 );
 const OPTION_HINT = ifManaged(
-  msg`Change the node's agent options in the document, and apply again.`,
+  msg`Change the node's agent options in the document, and apply again${suggest('apply')}.`,
   msg`Correct the agent's options on its host, then restart it.`,
 );
 const SECRET_HINT = ifManaged(
-  msg`Apply again to give every agent the cluster's gossip key.`,
+  msg`Apply again to give every agent the cluster's gossip key${suggest('apply')}.`,
   msg`Set the cluster's gossip key in encrypt, delete serf/*.keyring from the data directory of the agent with the wrong key, and restart it.`,
 );
 const ADDRESS_HINT = ifManaged(
@@ -198,7 +198,7 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
     cause: (name, why = '') => ({
       message: msg`${name} cannot start: it cannot read its certificate: ${why}`,
       hint: ifManaged(
-        msg`Apply again to rewrite the certificates that Raftyard issues.`,
+        msg`Apply again to rewrite the certificates that Raftyard issues${suggest('apply')}.`,
         msg`Check cert_file and key_file in the agent's configuration.`,
       ),
     }),
@@ -293,7 +293,7 @@ const JOINING: readonly Row[] = [
     cause: (name) => ({
       message: msg`${name} expects a different number of servers than another server (-bootstrap-expect)`,
       hint: ifManaged(
-        msg`Set the same -bootstrap-expect on all servers. The next apply does this.`,
+        msg`Set the same -bootstrap-expect on all servers. The next apply does this${suggest('apply')}.`,
         msg`First run consul operator raft list-peers -stale on every server. If none has data, set the same -bootstrap-expect on all. Otherwise join the one that has.`,
       ),
     }),
@@ -304,7 +304,7 @@ const JOINING: readonly Row[] = [
     cause: (name) => ({
       message: msg`the servers do not register ${name}: it has no ACL token with node:write`,
       hint: ifManaged(
-        msg`Apply again to give every agent its own token.`,
+        msg`Apply again to give every agent its own token${suggest('apply')}.`,
         msg`Create a token with the node's identity, and set it with consul acl set-agent-token agent.`,
       ),
     }),

@@ -2,11 +2,12 @@
 
 import { knownVerdicts } from '../live/names/index.js';
 import { isVerdict } from '../live/problems.js';
+import { actionsAfterData, DATA_FIRST, isAboutData } from '../live/server-sets.js';
 import { buildLiveState } from '../live/state.js';
 import { showsNoFailure } from '../live/status.js';
 import type { LiveProblem } from '../live/types.js';
 import { gapOf, visibleIn } from '../reading.js';
-import { english } from '../text/index.js';
+import { actionsOf, english, type Message } from '../text/index.js';
 import { defined } from '../values/defined.js';
 import type { Mute } from '../values/mutes.js';
 import { explain, isOutOfSight, withCauses } from './causes.js';
@@ -77,6 +78,14 @@ export function evaluate(evidence: InspectedEvidence, mutes: readonly Mute[] = [
   const ofStatus = remarks.map(
     ({ severity: _severity, hint, ...note }): Cause => ({ ...note, next: hint, evidence: [] }),
   );
+  const unsafe = actionsAfterData([...start.problems, ...c.causes]);
+  const mustWait = (advice: Message | undefined): boolean =>
+    actionsOf(advice ?? '').some((action) => unsafe.has(action));
+  // The rules can find a loss or a split that `status` does not.
+  const withSafeHint = (one: LiveProblem): LiveProblem => {
+    const { hint, ...rest } = one;
+    return mustWait(hint) ? rest : one;
+  };
   const all = explain({ ...c, causes: [...c.causes, ...ofStatus] }).explained.map(
     ({ cause: found, symptoms }): Finding | Note => {
       const {
@@ -88,15 +97,18 @@ export function evaluate(evidence: InspectedEvidence, mutes: readonly Mute[] = [
         ...cause
       } = found;
       const advice = adviceFor(cause.code, next, offersFor(evidence));
-      const guarded = withCheckOfOthers(c, found, advice);
+      const waits = !isAboutData(found) && mustWait(advice);
+      const guarded = waits ? undefined : withCheckOfOthers(c, found, advice);
       const offered = mutesOf(found, symptoms);
       return {
         ...cause,
         ...(guarded && { unconfirmed: true }),
         severity: severityOf(found),
-        next: guarded ?? advice,
+        next: waits ? DATA_FIRST : (guarded ?? advice),
         ...(offered.length > 0 && { mutes: offered }),
-        symptoms: symptoms.filter(({ message }) => english(message) !== english(cause.message)),
+        symptoms: symptoms
+          .filter(({ message }) => english(message) !== english(cause.message))
+          .map(withSafeHint),
       };
     },
   );
@@ -116,7 +128,9 @@ export function evaluate(evidence: InspectedEvidence, mutes: readonly Mute[] = [
       unmuted.length -
       findings.length +
       [...knownVerdicts(start.evidence).values()].filter(({ muted }) => muted).length,
-    unchecked: hide([...notes, ...uncheckedIn(c, new Set(RULES.flatMap(({ reads }) => reads)))]),
+    unchecked: hide(
+      [...notes, ...uncheckedIn(c, new Set(RULES.flatMap(({ reads }) => reads)))].map(withSafeHint),
+    ),
     ...hide(defined({ paths: pathsSummary(c), load: loadSummary(c), history: historySummary(c) })),
   };
 }

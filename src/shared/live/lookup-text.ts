@@ -134,6 +134,8 @@ export function noteText(note: LookupNote): Message {
       return note.certain
         ? msg`ACLs keep instances out of this agent’s DNS answers. ${note.hint}`
         : msg`ACLs hide instances from requests without a token, so DNS omits them unless acl.tokens.dns can read them. ${note.hint}`;
+    case 'data-first':
+      return msg`${note.reason}. Resolve that first; the cluster’s status says how${suggest('status')}.`;
     case 'query-own-rules':
       return msg`a prepared query has its own rules and may fail over to other datacenters`;
     case 'address-confined':

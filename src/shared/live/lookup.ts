@@ -98,6 +98,8 @@ export type LookupNote =
   | { readonly code: 'no-such-node'; readonly node: string; readonly datacenter: string }
   | { readonly code: 'node-any-health'; readonly node: string }
   | { readonly code: 'query-own-rules' }
+  /** Data is lost or the cluster is split. It replaces the notes that advise an apply. */
+  | { readonly code: 'data-first'; readonly reason: Text }
   | { readonly code: 'access-limited'; readonly of: 'nodes' | 'services'; readonly hint: Text }
   | {
       readonly code: 'unread';

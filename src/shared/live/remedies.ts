@@ -204,7 +204,7 @@ export function remedyTest(
       case 'start':
         return remedy.nodes.every(({ node }) => offersFor(node).agent);
       case 'keep-private':
-        return canRun('apply', offers);
+        return canRun('apply', offers) && !unsafe.has('apply');
       case 'log':
         return canRun('logs NODE', offers);
       case 'end-maintenance':

@@ -230,10 +230,7 @@ describe('the status', () => {
     const status = statusOf(liveStateOf(withDocument(seen, two)));
     expect([status.healthy, output({ problems: status.warnings })]).toEqual([
       true,
-      [
-        'dc1: losing one more server stops writes',
-        'the certificate of node1 expires at 2026-01-09; the next apply renews it',
-      ],
+      ['dc1: losing one more server stops writes', 'the certificate of node1 expires at 2026-01-09'],
     ]);
   });
 
@@ -254,9 +251,7 @@ describe('the status', () => {
       return output(statusOf(liveStateOf(withDocument(seen, wanted))));
     };
     expect(after(null)).toEqual([]);
-    expect(after([instance])).toEqual([
-      'service db of node4 is in the document, but not registered; the next apply registers it',
-    ]);
+    expect(after([instance])).toEqual(['service db of node4 is in the document, but not registered']);
   });
 
   it('uses the log to explain why an agent is down, instead of calling it unresponsive', () => {

@@ -24,15 +24,17 @@ import { stopIfAborted } from '../../lib/wait.js';
 /** Crashes take a login on every host. For a name that answers, that must be quick and ask for no password. */
 const WHILE_ANSWERING = { hosts: 10, ms: 3000 };
 
+/** Returns whether a login to one of these hosts asks for a password. */
+export const asksForPassword = (routes: ClusterAccess['routes']): boolean =>
+  routes.some(({ via }) => [via.ssh.password, via.ssh.sudoPassword].includes('prompt'));
+
 async function readContainers(
   access: ClusterAccess,
   { datacenter, http }: LookupResult,
 ): Promise<NodeContainers[]> {
   const routes = access.routes.filter(({ node }) => node?.datacenter === datacenter);
   const answers = http.answers.length > 0;
-  const isCostly =
-    routes.length > WHILE_ANSWERING.hosts ||
-    routes.some(({ via }) => [via.ssh.password, via.ssh.sudoPassword].includes('prompt'));
+  const isCostly = routes.length > WHILE_ANSWERING.hosts || asksForPassword(routes);
   if (answers && isCostly) return [];
   const limits = [access.context.signal, answers && AbortSignal.timeout(WHILE_ANSWERING.ms)];
   const observer = new Observer(access);

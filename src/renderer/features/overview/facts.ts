@@ -6,6 +6,7 @@ import {
   type Message,
   msg,
   plural,
+  suggest,
   type Text,
 } from '../../../shared/text/index.js';
 import { type Connection, isPlainHttp } from '../../../shared/topology/connection.js';
@@ -65,7 +66,7 @@ export function certificateFact({ certificate }: Outline, tls: boolean, date: (a
   const ends = date(certificate.ends);
   if (certificate.state === 'valid')
     return { value: msg`Valid until ${ends}`, note: msg`An apply renews them when they near expiry.` };
-  const note = msg`Apply the document to renew them.`;
+  const note = msg`Apply the document to renew them${suggest('apply')}.`;
   return certificate.state === 'expired'
     ? { value: msg`Expired on ${ends}`, note, tone: 'bad' }
     : { value: msg`Expire on ${ends}`, note, tone: 'warn' };

@@ -12,6 +12,7 @@ import {
   Wrench,
 } from 'lucide-react';
 import type { Outline } from '../../../shared/live/outline.js';
+import { DATA_FIRST } from '../../../shared/live/server-sets.js';
 import type { Unavailable } from '../../../shared/live/types.js';
 import { isTooOld } from '../../../shared/snapshots/index.js';
 import { dateText, dateTimeText, type Message, msg, sizeText } from '../../../shared/text/index.js';
@@ -25,6 +26,7 @@ import { useSnapshots } from '../../lib/snapshots.js';
 import { useCan, useOtherCluster, useUnavailable } from '../../stores/connection.js';
 import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
+import { useApplyWaits } from '../../stores/problems.js';
 import { useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
 import { useAgeLabel } from '../../ui/last-known.js';
@@ -147,6 +149,7 @@ function useSecurityTopics(state: Outline, current: boolean, kit: Kit): Topic[] 
   const { tls, acl, applications } = useAppliedAccess();
   const busy = useRun((run) => run.phase !== 'idle');
   const certificate = certificateFact(state, tls, (at) => dateText(at, language));
+  const renewalWaits = useApplyWaits() && certificate.tone !== undefined;
   const renew: TopicAction = { task: 'apply', label: msg`Renew…`, disabled: busy, run: showPlan };
   const secure: TopicAction = {
     task: 'secure',
@@ -167,8 +170,8 @@ function useSecurityTopics(state: Outline, current: boolean, kit: Kit): Topic[] 
       id: 'certificates',
       icon: FileBadge,
       title: msg`Certificates`,
-      fact: certificate,
-      actions: certificate.tone !== undefined ? [renew] : tls ? [] : [secure],
+      fact: renewalWaits ? { ...certificate, note: DATA_FIRST } : certificate,
+      actions: renewalWaits ? [] : certificate.tone !== undefined ? [renew] : tls ? [] : [secure],
     },
     ...(kit.state === 'needless'
       ? []

@@ -23,6 +23,7 @@ import { matching } from '../../lib/search.js';
 import { useTask } from '../../lib/tasks.js';
 import { can } from '../../stores/connection.js';
 import { useDocument, validText } from '../../stores/document.js';
+import { useApplyWaits } from '../../stores/problems.js';
 import { useUi } from '../../stores/ui.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { Dialog, DialogButtons } from '../../ui/dialogs.js';
@@ -59,6 +60,7 @@ export function Containers({ liveState }: { readonly liveState: LiveState }) {
   const text = useDocument(validText);
   const registers = useDocument((state) => state.valid?.topology.registerContainers !== undefined);
   const incomplete = useDocument((state) => lacksDiscovery(state.valid?.topology));
+  const applyWaits = useApplyWaits();
   const instances = liveState.services.reduce((sum, service) => sum + service.instances.length, 0);
   // Changes to the catalog or the problems trigger an early, debounced refresh.
   const [changes] = useDebouncedValue(`${instances}/${liveState.problems.length}`, SETTLE_MS);
@@ -90,7 +92,7 @@ export function Containers({ liveState }: { readonly liveState: LiveState }) {
           data-testid="refresh-containers"
         />
       </div>
-      {(incomplete || !registers) && can('apply') && (
+      {(incomplete || !registers) && can('apply') && !applyWaits && (
         <div className={styles.notice}>
           <span>
             {say(

@@ -43,7 +43,7 @@ export const CLUSTER_RISKS = {
   ),
   'service-public': entry(
     msg`A service is open on a public address`,
-    msg`Add its port to privatePorts, and apply the document. Mute this risk for a service that should be public.`,
+    msg`Add its port to privatePorts, and apply the document${suggest('apply')}. Mute this risk for a service that should be public.`,
   ),
   'quorum-at-risk': entry(msg`The cluster has no fault tolerance`, msg`Run three or five healthy servers.`),
   'certificate-ends': entry(msg`A certificate expires soon`, msg`Renew it.`),

@@ -4,7 +4,7 @@ import { instanceLabel } from '../../live/instance-label.js';
 import type { PathHop } from '../../live/lookup-path.js';
 import { privatePortText, rulesAgainst } from '../../probes/reach.js';
 import { withRestartWarning } from '../../text/docker-restart.js';
-import { type Message, msg } from '../../text/index.js';
+import { type Message, msg, suggest } from '../../text/index.js';
 import {
   insideOf,
   ipFamily,
@@ -107,7 +107,7 @@ function keptPrivate(net: Network, from: Space, home: HostSetup, to: Place): Pro
     return problemAt(home, 'instance-blocked', message, {
       next: msg`The container has an address of its own. Move it to a bridge network, or add that address to networks.`,
     });
-  const next = msg`If ${from.host.name} should reach it, give that host a node in the document, and apply it. That also admits new addresses and bridges.`;
+  const next = msg`If ${from.host.name} should reach it, give that host a node in the document, and apply it${suggest('apply')}. That also admits new addresses and bridges.`;
   if (from.host !== home && rulesAgainst([rules], to.port, from.host.addresses) !== undefined)
     return problemAt(home, 'instance-blocked', message, { next });
   return undefined;
@@ -127,8 +127,8 @@ function withoutWanAddress(net: Network, from: Space, home: HostSetup, to: Place
     msg`it is registered only as ${placeText(to)}, which ${here} cannot reach, and not with the WAN address ${wanAddress} of ${home.name}`,
     {
       next: net.evidence.hasWanServices
-        ? msg`Publish its port on ${wanAddress} too, and check that the document is applied.`
-        : msg`Set wanServices: true in the document, and apply it. The port must be published on ${wanAddress}.`,
+        ? msg`Publish its port on ${wanAddress} too, and apply the document if it has changed${suggest('apply')}.`
+        : msg`Set wanServices: true in the document, and apply it${suggest('apply')}. The port must be published on ${wanAddress}.`,
     },
   );
 }
@@ -229,7 +229,7 @@ function failure(net: Network, from: Space, instance: Instance, to: Place, { res
   if (privately !== undefined)
     return problemAt(host, 'instance-blocked', privatePortText(host.name, to.port, privately), {
       likely: true,
-      next: msg`Apply the document, which admits new addresses and Docker bridges. If it has no changes, check the firewalls and the route.`,
+      next: msg`Apply the document, which admits new addresses and Docker bridges${suggest('apply')}. If it has no changes, check the firewalls and the route.`,
     });
   return problemAt(
     host,

@@ -5,7 +5,7 @@ import { firstBroken, originText, type PathHop } from '../../live/lookup-path.js
 import type { Skipped } from '../../live/rules/rule.js';
 import { oncePer } from '../../memo.js';
 import { type Gap, gapOf, visibleIn } from '../../reading.js';
-import { english, type Message, msg } from '../../text/index.js';
+import { english, type Message, msg, suggest } from '../../text/index.js';
 import { isSparePort } from '../catalog/callers.js';
 import { instancesIn, isCritical } from '../catalog/view.js';
 import { JOIN_CODES, START_CODES } from '../codes/agents.js';
@@ -187,7 +187,7 @@ const pathCauses: CauseRule = (c) => {
       ],
       next:
         c.evidence.lacksResolver && trip.container !== undefined && hop.code === 'nameservers-mixed'
-          ? msg`To fix this, set dns.resolver: true in the document, and apply it.`
+          ? msg`To fix this, set dns.resolver: true in the document, and apply it${suggest('apply')}.`
           : hop.next,
       explains: ({ code, datacenter, host }) =>
         (hop.code === 'dns-hidden' && code === 'dns-denied' && datacenter === trip.datacenter) ||

@@ -120,8 +120,8 @@ export const BACKUP_RULES = [
             place,
             msg`${place.datacenter} has no backups: its hosts save no daily snapshots, and you have saved none on this computer`,
             hosts.length === 0
-              ? msg`Set dailySnapshots: 7 in the document, with ACLs also snapshotToken: true, and apply it. Snapshots that were saved automatically before a change do not count.`
-              : msg`Apply the document to install the timers. If the hosts have no systemd, save snapshots from this computer.`,
+              ? msg`Set dailySnapshots: 7 in the document, with ACLs also snapshotToken: true, and apply it${suggest('apply')}. Snapshots that were saved automatically before a change do not count.`
+              : msg`Apply the document to install the timers${suggest('apply')}. If the hosts have no systemd, save snapshots from this computer.`,
           ),
         ];
       const stopped = stoppedTimers(scope);

@@ -1,6 +1,6 @@
 /** The rule about services that are open on a public address. */
 import { groupBy } from '../../group-by.js';
-import { type Message, msg } from '../../text/index.js';
+import { type Message, msg, suggest } from '../../text/index.js';
 import { problem } from '../problems.js';
 import type { PublicService } from '../survey.js';
 import { eachHost, type Rule, rule } from './rule.js';
@@ -14,7 +14,7 @@ export function publicFindings(host: string, instances: readonly PublicService[]
       service === 'consul'
         ? msg`Consul’s own ports are open on a public address of ${host}`
         : msg`${service} is open on a public address of ${host}, at port ${privatePorts}`;
-    const hint = msg`To keep it private, add ${privatePorts} to privatePorts, and apply the document. If it should be public, add ${mute} to mute.`;
+    const hint = msg`To keep it private, add ${privatePorts} to privatePorts, and apply the document${suggest('apply')}. If it should be public, add ${mute} to mute.`;
     return { service, privatePorts, message, hint };
   });
 }

@@ -130,10 +130,11 @@ export const SECURITY_RULES = [
       const { endsSoon, expired, certificateEnds = '' } = security ?? {};
       // No apply can extend a certificate that ends with its CA.
       if (endingCa(cluster) === certificateEnds) return [];
-      const message = evidence.offers.agents
-        ? msg`the certificate of ${place.node} expires at ${certificateEnds}; the next apply renews it`
-        : msg`the certificate of ${place.node} expires at ${certificateEnds}`;
-      return [endsSoon && !expired && problem('certificate-ends', place, message)];
+      const message = msg`the certificate of ${place.node} expires at ${certificateEnds}`;
+      const hint = evidence.offers.agents
+        ? msg`Apply the document to renew it${suggest('apply')}.`
+        : undefined;
+      return [endsSoon && !expired && problem('certificate-ends', place, message, hint)];
     },
   }),
   rule({

@@ -107,9 +107,8 @@ export const SERVICE_RULES = [
             problem(
               'service-missing',
               { ...place, node: name, service },
-              evidence.offers.agents
-                ? msg`service ${service} of ${name} is in the document, but not registered; the next apply registers it`
-                : msg`service ${service} of ${name} is in the document, but not registered`,
+              msg`service ${service} of ${name} is in the document, but not registered`,
+              evidence.offers.agents ? msg`Apply the document to register it${suggest('apply')}.` : undefined,
             ),
         ),
       );
@@ -182,7 +181,7 @@ export const SERVICE_RULES = [
         'dns-musl',
         place,
         msg`programs linked with musl, as in Alpine images, often fail to resolve service names, because they ask Consul and the upstream DNS servers at once`,
-        msg`To fix this, set dns.resolver: true in the document, and apply it.`,
+        msg`To fix this, set dns.resolver: true in the document, and apply it${suggest('apply')}.`,
       ),
     ],
   }),

@@ -22,6 +22,7 @@ import { inTime } from '../../../lib/wait.js';
 import { readWorkloads } from '../../../probes/workloads.js';
 import { agentOfNode, readMachine } from '../../doctor/inspect/machine.js';
 import { type LookupOptions, lookUp } from '../resolve.js';
+import { withSafeAdvice } from '../safe-advice.js';
 import { readDnsAgent, readTarget } from './consul.js';
 import { containersOn, hostNamed } from './origins.js';
 import { withFirewallRules } from './own-host.js';
@@ -158,7 +159,7 @@ export async function lookUpFrom(
   options: LookupOptions,
   from: PathOrigin | undefined,
 ): Promise<LookupResult> {
-  if (from === undefined) return await lookUp(access, name, options);
+  if (from === undefined) return await withSafeAdvice(access, await lookUp(access, name, options));
   hostNamed(access, from.host);
   // A name without a datacenter means that of the application's own agent.
   const datacenter = access.routes.find(({ via }) => via.name === from.host)?.node?.datacenter;
@@ -174,5 +175,5 @@ export async function lookUpFrom(
       code !== 'container-dns-opt-in' &&
       !((resolves || from.container === undefined) && code === 'container-dns-off'),
   );
-  return { ...found, notes, path };
+  return await withSafeAdvice(access, { ...found, notes, path });
 }
