@@ -47,6 +47,7 @@ it('has a record of each release', () => {
       '1836d1a4',
       '4c2b636b',
       '652b9840',
+      'b22984ab',
     ]),
   );
 });

@@ -1,9 +1,11 @@
 /** The files of tests/fixtures/stored-by, and checks that apply to every release. */
+import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, vi } from 'vitest';
 import { Journal } from '../../../src/main/engine/index.js';
 import { parseStateFile } from '../../../src/main/engine/state/state-file.js';
+import type { HostConnection } from '../../../src/main/host/types.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { listSnapshots, readSnapshot, recordOf } from '../../../src/main/store/snapshots/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
@@ -22,6 +24,16 @@ export function storedBy(release: string) {
   const text = (name: string): string => readFileSync(join(folder, name), 'utf8');
   return { folder, home, text, json: (name: string) => JSON.parse(text(name)) };
 }
+
+/** A host whose scripts run in a local shell, and find the stored files in place of one of its directories. */
+export const hostWith = (directory: string, folder: string) =>
+  ({
+    host: { name: 'docker01' },
+    script: async (script: string, args: readonly string[]) => {
+      const argv = ['-c', script, 'sh', ...args].map((word) => word.replaceAll(directory, folder));
+      return { code: 0, stdout: execFileSync('sh', argv, { encoding: 'utf8' }) };
+    },
+  }) as unknown as HostConnection;
 
 export const savedPlanOf = (release: string, name: string) =>
   JSON.parse(readFileSync(join(FIXTURES, 'saved-plans', release, `${name}.json`), 'utf8'));

@@ -1,5 +1,4 @@
 /** What release 652b9840 stored for the cluster of `init --service-discovery`, with `defaults: 2`: this version reads all of it. */
-import { execFileSync } from 'node:child_process';
 import { cpSync, readdirSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -7,7 +6,6 @@ import { services } from '../../../src/main/cli/services.js';
 import { ClusterSecrets } from '../../../src/main/engine/index.js';
 import { readFolder } from '../../../src/main/engine/snapshots/host-folder.js';
 import { readWork } from '../../../src/main/engine/state/work-files.js';
-import type { HostConnection } from '../../../src/main/host/types.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { readSnapshot } from '../../../src/main/store/snapshots/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
@@ -17,22 +15,12 @@ import { changesHost } from '../../../src/shared/plan/step-kinds.js';
 import type { Step } from '../../../src/shared/plan/types.js';
 import { fakeIo, raftyard } from '../cli/fake-io.js';
 import { recordedCluster } from '../plan/recorded.js';
-import { expectWholeState, PASSPHRASE, savedPlanOf, storedBy } from './stored-by.js';
+import { expectWholeState, hostWith, PASSPHRASE, savedPlanOf, storedBy } from './stored-by.js';
 
 const RELEASE = '652b9840';
 const { folder, home, text, json } = storedBy(RELEASE);
 const { topology } = recordedCluster('default', 'unchanged', RELEASE);
 const VAULT = join(home, 'vault.json');
-
-/** A host whose scripts run in a local shell, and find the stored files in place of one of its directories. */
-const hostWith = (directory: string) =>
-  ({
-    host: { name: 'docker01' },
-    script: async (script: string, args: readonly string[]) => {
-      const argv = ['-c', script, 'sh', ...args].map((word) => word.replaceAll(directory, folder));
-      return { code: 0, stdout: execFileSync('sh', argv, { encoding: 'utf8' }) };
-    },
-  }) as unknown as HostConnection;
 
 /** Leaves out the updates of Raftyard's own programs on a host, which a later version may plan. */
 const agentChanges = (steps: readonly Step[]) =>
@@ -70,7 +58,7 @@ describe(`the default cluster of ${RELEASE}`, () => {
   });
 
   it('has its daily snapshots, with their version and their whole record', async () => {
-    const { archives, record } = await readFolder(hostWith(topology.workdir), topology);
+    const { archives, record } = await readFolder(hostWith(topology.workdir, folder), topology);
     expect(record).toEqual(json('snapshots/cluster.json'));
     expect(archives).toMatchObject([
       { takenAt: '2027-01-01T13:22:44.000Z', consul: '1.8.7' },
@@ -82,7 +70,7 @@ describe(`the default cluster of ${RELEASE}`, () => {
 
   it('has the whole open record of an apply that was killed', async () => {
     const run = '1174fc0e-bfa3-4cbe-922c-b785a5830a67';
-    expect(await readWork(hostWith('/var/lib'), topology.id)).toEqual([
+    expect(await readWork(hostWith('/var/lib', folder), topology.id)).toEqual([
       { ...json(`raftyard-work-5d69d78c-${run}.open`), run, state: 'stopped' },
     ]);
   });
