@@ -2,7 +2,7 @@
 
 import { knownVerdicts } from '../live/names/index.js';
 import { isVerdict } from '../live/problems.js';
-import { actionsAfterData, DATA_FIRST, isAboutData } from '../live/server-sets.js';
+import { DATA_FIRST, isAboutData, unsafeActions } from '../live/server-sets.js';
 import { buildLiveState } from '../live/state.js';
 import { showsNoFailure } from '../live/status.js';
 import type { LiveProblem } from '../live/types.js';
@@ -78,10 +78,11 @@ export function evaluate(evidence: InspectedEvidence, mutes: readonly Mute[] = [
   const ofStatus = remarks.map(
     ({ severity: _severity, hint, ...note }): Cause => ({ ...note, next: hint, evidence: [] }),
   );
-  const unsafe = actionsAfterData([...start.problems, ...c.causes]);
+  const unsafe = new Set(unsafeActions(start.problems.filter(isAboutData)));
+  // The rules can find a loss or a split that `status` does not. If a returned server causes that split, its wipe is still the remedy.
+  if (c.causes.some(isAboutData)) unsafe.add('apply');
   const mustWait = (advice: Message | undefined): boolean =>
     actionsOf(advice ?? '').some((action) => unsafe.has(action));
-  // The rules can find a loss or a split that `status` does not.
   const withSafeHint = (one: LiveProblem): LiveProblem => {
     const { hint, ...rest } = one;
     return mustWait(hint) ? rest : one;

@@ -106,18 +106,13 @@ export const hasLostData = (problems: readonly LiveProblem[]): boolean =>
 export const isAboutData = ({ code }: { readonly code: string }): boolean =>
   code === 'data-lost' || code === 'split-servers';
 
-/** Returns the actions that must wait until such a problem or finding is resolved. */
-export function actionsAfterData(found: readonly { readonly code: string }[]): ReadonlySet<HintAction> {
-  if (found.some(({ code }) => code === 'split-servers')) return REMOVES_SERVERS;
-  return found.some(isAboutData) ? HIDES_LOSS : new Set();
-}
-
-/** Replaces advice that suggests one of these actions, where there must be a next step. */
+/** Replaces advice that must wait for such a problem, where there must be a next step. */
 export const DATA_FIRST = msg`Restore the lost data or resolve the split first, and then check this again.`;
 
 /** Returns the actions that could remove one of several sets of servers, or that must wait for a wipe, a restore or an unfinished change. */
 export function unsafeActions(problems: readonly LiveProblem[]): ReadonlySet<HintAction> {
-  if (problems.some(isAboutData)) return actionsAfterData(problems);
+  if (isSplit(problems)) return REMOVES_SERVERS;
+  if (hasLostData(problems)) return HIDES_LOSS;
   const newest = problems.find(({ code }) => code === 'work-unfinished');
   const waits =
     newest === undefined ? problems.some(needsWipe) : !actionsOf(newest.hint ?? '').includes('apply');

@@ -5,6 +5,9 @@ import { describe, expect, it } from 'vitest';
 import type { HostConnection, HttpRequest, HttpResponse } from '../../../src/main/host/types.js';
 import { RESOLVER_LABEL } from '../../../src/shared/capabilities/dns/desired/resolver.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
+import { type LiveProblem, problem } from '../../../src/shared/live/index.js';
+import type { ClusterStatus } from '../../../src/shared/live/status.js';
+import { msg } from '../../../src/shared/text/index.js';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';
@@ -29,11 +32,13 @@ interface Scene {
   readonly login?: () => void;
   /** Docker's answer on any container; absent: Docker does not respond. */
   readonly container?: object;
+  /** The problems of `status`; absent: it cannot be read. */
+  readonly problems?: readonly LiveProblem[];
 }
 
 function lookup(
   args: string,
-  { topology = threeServers(), health = () => ok(WEB), login, container }: Scene = {},
+  { topology = threeServers(), health = () => ok(WEB), login, container, problems }: Scene = {},
 ) {
   writeFileSync(file, serialiseTopology(topology));
   const http = async (request: HttpRequest): Promise<HttpResponse> =>
@@ -43,6 +48,10 @@ function lookup(
     return { getContainer: () => ({ inspect: async () => container }) };
   };
   const services = fakeServices({
+    status: async () => {
+      if (problems === undefined) throw new RaftyardError('timeout', 'no status');
+      return { problems } as unknown as ClusterStatus;
+    },
     createConnector: () => ({
       connect: async (host) => {
         login?.();
@@ -77,6 +86,17 @@ it('looks up the name in a URL, and does not print its password', async () => {
   expect([code, stdout]).toEqual([0, expect.stringContaining('web-1')]);
   expect(stdout + stderr).not.toContain('hunter2');
 });
+
+it.each(['web', 'web --min-healthy 2 --timeout 0s'])(
+  'advises no apply after a loss of data: %s',
+  async (args) => {
+    expect((await lookup(args, { problems: [] })).stdout).toContain('(raftyard apply)');
+    const problems = [problem('data-lost', { datacenter: 'dc1' }, msg`dc1 has lost its data`)];
+    const { stdout } = await lookup(args, { problems });
+    expect(stdout).toContain('note: dc1 has lost its data. Resolve that first');
+    expect(stdout).not.toContain('apply');
+  },
+);
 
 describe('lookup --min-healthy', () => {
   it('waits through an empty answer and a failed read', async () => {

@@ -21,10 +21,12 @@ describe.each(['data-lost', 'split-servers'] as const)('beside %s', (code) => {
   const first = problem(code, place, msg`the reason`);
 
   it('a public port has neither its hint nor its button', () => {
-    const found = publicFindings('docker01', [{ service: 'redis', ports: ['6379'] }]).map((one) => ({
-      ...problem('service-public', place, one.message, one.hint),
-      privatePorts: one.privatePorts,
-    }));
+    const found = publicFindings('docker01', [{ service: 'redis', ports: ['6379'], muted: false }]).map(
+      (one) => ({
+        ...problem('service-public', place, one.message, one.hint),
+        privatePorts: one.privatePorts,
+      }),
+    );
     const buttons = (all: Parameters<typeof remedyTest>[0]) =>
       found.flatMap(ownRemedies).filter(remedyTest(all, () => MANAGED));
     expect(withSafeHints(found)[0]?.hint).toBeDefined();

@@ -8,6 +8,7 @@ import { type ClusterAccess, openCluster } from '../../engine/access/index.js';
 import { pollUntil, stopIfAborted } from '../../lib/wait.js';
 import { withFindings } from './findings.js';
 import { type LookupOptions, resolveName } from './resolve.js';
+import { withSafeAdvice } from './safe-advice.js';
 
 export interface HealthGoal {
   readonly minHealthy: number;
@@ -84,5 +85,7 @@ export async function waitForHealthy(
       { hint: last.gap.hint, retryable: true },
     );
   const wait = { minHealthy, healthy: healthyIn(last.value, minHealthy), reached: isReached(last), waitedMs };
-  return { ...(await withFindings(access, { ...last.value, wait }, name)), wait };
+  const found = await withFindings(access, { ...last.value, wait }, name);
+  // A wait that succeeds prints no advice, and a script is waiting for it.
+  return { ...(wait.reached ? found : await withSafeAdvice(access, found)), wait };
 }

@@ -8,7 +8,6 @@ import { loadTopology } from '../../../cli/documents.js';
 import { EXIT } from '../../../cli/exit.js';
 import type { VaultOptions } from '../../../cli/vault.js';
 import { lookUpFrom } from '../path/trace.js';
-import { withSafeAdvice } from '../safe-advice.js';
 import { type HealthGoal, waitForHealthy } from '../wait.js';
 import { lookupLines, waitLines } from './print.js';
 
@@ -65,10 +64,10 @@ export async function lookup(
   const where = { node: options.node, about: options.datacenter };
   const found = await cluster.open(
     topology,
-    async (access) => {
-      if (goal === undefined) return await lookUpFrom(access, written, where, from);
+    (access) => {
+      if (goal === undefined) return lookUpFrom(access, written, where, from);
       app.notify(msg`Waiting for healthy instances of ${name}…`);
-      return await withSafeAdvice(access, await waitForHealthy(access, name, where, goal));
+      return waitForHealthy(access, name, where, goal);
     },
     { signal: app.signal },
   );
