@@ -19,6 +19,8 @@ export interface Io {
   /** The streams themselves, for a command that passes another program's bytes through. Standard input is opened by `standardInput`. */
   readonly raw: { stdin(optional?: boolean): Readable; readonly stdout: Writable; readonly stderr: Writable };
   readonly env: Readonly<Record<string, string | undefined>>;
+  /** Returns the time, in milliseconds since 1970. */
+  now(): number;
   /** Whether the user can be prompted. */
   readonly interactive: boolean;
   /** Reads one line from the terminal; null at end of input. @throws RaftyardError cancelled on Ctrl-C */

@@ -126,6 +126,7 @@ export function processIo(): ProcessIo {
     stderr,
     raw: { stdin: standardInput, stdout: process.stdout, stderr: process.stderr },
     env: process.env,
+    now: Date.now,
     // Prompts use standard error, so that standard output contains only the result.
     interactive: process.stdin.isTTY === true && process.stderr.isTTY === true,
     ask,

@@ -2,5 +2,6 @@
 export * from './advice.js';
 export * from './advisories.js';
 export * from './capabilities.js';
+export * from './outdated.js';
 export * from './releases.js';
 export * from './rpc-issue.js';

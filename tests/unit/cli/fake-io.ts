@@ -19,6 +19,7 @@ import * as connector from '../../../src/main/host/connector.js';
 import { ClusterOperations } from '../../../src/main/operations/cluster.js';
 import * as onHosts from '../../../src/main/operations/snapshot/on-hosts.js';
 import * as restore from '../../../src/main/operations/snapshot/restore.js';
+import { RELEASES_AS_OF } from '../../../src/shared/versions/index.js';
 import { checkJson } from '../../json-output.js';
 
 export interface FakeIo extends Io {
@@ -34,6 +35,8 @@ export interface FakeOptions {
   readonly tty?: boolean;
   readonly answers?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
+  /** By default, a date on which the table of releases is current. */
+  readonly today?: string;
 }
 
 function output(sink: string[], isTTY: boolean): Output {
@@ -49,7 +52,7 @@ const writable = (sink: string[]): Writable =>
   });
 
 /** Fake I/O, with or without a terminal, with prepared answers. */
-export function fakeIo({ tty = false, answers = [], env }: FakeOptions = {}): FakeIo {
+export function fakeIo({ tty = false, answers = [], env, today = RELEASES_AS_OF }: FakeOptions = {}): FakeIo {
   const out: string[] = [];
   const errors: string[] = [];
   const questions: string[] = [];
@@ -68,6 +71,7 @@ export function fakeIo({ tty = false, answers = [], env }: FakeOptions = {}): Fa
     raw: { stdin: () => Readable.from([]), stdout: writable(out), stderr: writable(errors) },
     // English, whatever the locale of the computer that runs the tests.
     env: { LANG: 'C', ...env },
+    now: () => Date.parse(today),
     interactive: tty,
     ask,
     askHidden: ask,

@@ -6,6 +6,7 @@ import type { Facts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { english, msg, renderMessages } from '../../../src/shared/text/index.js';
+import { RELEASES_AS_OF } from '../../../src/shared/versions/index.js';
 import { applied, bare, cluster, connectors, document, done, reset, topology } from './fake-cluster.js';
 import { fakeIo, fakeServices, raftyard } from './fake-io.js';
 
@@ -163,6 +164,18 @@ describe('status', () => {
     expect(ill.stdout).toContain('no leader');
     expect(ill.stdout).toContain('warning: going to fail');
     expect(ill.stdout).not.toContain('\x1b');
+  });
+
+  it('notes from a year after their review that the known releases are old, with the same exit code', async () => {
+    const due = RELEASES_AS_OF.replace(/^\d+/, (year) => `${Number(year) + 1}`);
+    const on = (today: string, ...options: string[]) =>
+      raftyard(['status', document, ...options], fakeIo({ today }), services(true));
+    const before = await on(new Date(Date.parse(due) - 1).toISOString());
+    const after = await on(due);
+    expect(before.stderr).toBe('');
+    expect(after.stderr).toMatch(/^note: Raftyard’s knowledge of Consul’s releases/);
+    expect([after.code, after.stdout]).toEqual([0, before.stdout]);
+    expect(await on(due, '--json')).toMatchObject({ code: 0, stderr: '' });
   });
 
   it('prints JSON with a null leader when there is none', async () => {

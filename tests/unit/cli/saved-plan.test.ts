@@ -22,6 +22,15 @@ describe('a saved plan', () => {
     expect(applied).toEqual([planApply(topology, bare)]);
   });
 
+  it('is the same when the known releases are old, which only adds a note', async () => {
+    await save();
+    const before = readFileSync(saved, 'utf8');
+    const today = '2999-01-01';
+    const planned = await raftyard(['plan', document, '--out', saved], fakeIo({ today }), cluster());
+    expect([planned.code, readFileSync(saved, 'utf8')]).toEqual([0, before]);
+    expect(planned.stderr).toContain('knowledge of Consul’s releases');
+  });
+
   it('never runs steps that someone put into the file', async () => {
     await save();
     const content = JSON.parse(readFileSync(saved, 'utf8')) as { plan: { steps: unknown[] } };

@@ -31,6 +31,12 @@ describe('upgrade', () => {
     expect(done).toEqual([]);
   });
 
+  it('notes that the known releases are old', async () => {
+    const io = fakeIo({ today: '2999-01-01' });
+    const ran = await raftyard(['upgrade', file, '--to', '1.12.9', '--plan'], io, cluster());
+    expect([ran.code, ran.stderr]).toEqual([0, expect.stringContaining('knowledge of Consul’s releases')]);
+  });
+
   it('puts all images on all hosts first, then upgrades version by version and updates the document', async () => {
     const services = cluster();
     const ran = await raftyard(['upgrade', file, '--to', '1.12.9', '--yes'], fakeIo(), services);

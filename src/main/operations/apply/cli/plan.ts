@@ -6,6 +6,7 @@ import type { App } from '../../../cli/app.js';
 import { parseTopology } from '../../../cli/documents.js';
 import { detailOf, isFailedPlan } from '../../../cli/execute.js';
 import { EXIT } from '../../../cli/exit.js';
+import { noteOldReleases } from '../../../cli/old-releases.js';
 import { planLines } from '../../../cli/print/plan.js';
 import type { VaultOptions } from '../../../cli/vault.js';
 import { refuseOtherName } from '../../../engine/index.js';
@@ -66,6 +67,7 @@ export async function plan(app: App, file: string, options: PlanCommandOptions):
     app.notify(msg`Saved the plan to ${options.out}. Apply it with: raftyard apply ${options.out}`);
   } else if (applicable && changes > 0)
     app.notify(msg`To make these changes, run raftyard apply with the same document and options.`);
+  noteOldReleases(app);
   if (isFailedPlan(made)) return EXIT.failed;
   if (options.detailedExitcode !== true) return EXIT.good;
   if (changes > 0) return EXIT.changes;

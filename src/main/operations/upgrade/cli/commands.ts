@@ -6,6 +6,7 @@ import type { App } from '../../../cli/app.js';
 import { loadTopology, parseTopology } from '../../../cli/documents.js';
 import { type ExecuteOptions, RESULT_CODES, runChange } from '../../../cli/execute.js';
 import { declined, EXIT } from '../../../cli/exit.js';
+import { noteOldReleases } from '../../../cli/old-releases.js';
 import type { VaultOptions } from '../../../cli/vault.js';
 import { readText } from '../../../store/input-file.js';
 import { writeTopologyFile } from '../../../store/topology-file.js';
@@ -64,6 +65,7 @@ export async function upgrade(app: App, file: string, options: UpgradeOptions): 
     else if (app.json) app.event({ type: 'upgrade', way: upgradePath });
     else for (const line of upgradePathLines(upgradePath, topology.name, app.style)) app.out.line(line);
   });
+  noteOldReleases(app);
   if (only || path.stops.length === 0) return EXIT.good;
   const tasks = await listUpgradeTasks(cluster, topology, path, {
     imageArchive: options.imageArchive,
