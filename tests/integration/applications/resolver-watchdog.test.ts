@@ -1,6 +1,6 @@
-/** The rules of the resolver's watchdog that take long to show. One host runs the cluster; two others are its name servers. */
+/** The effects of the resolver's watchdog. One host runs the cluster; two others are its name servers. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { RESOLVER_IMAGE } from '../../../src/shared/capabilities/dns/desired/image.js';
 import { upstreamIn } from '../../../src/shared/capabilities/dns/desired/resolver.js';
 import { pauseWatchdog } from '../../../src/shared/capabilities/dns/desired/watchdog-control.js';
@@ -8,10 +8,11 @@ import { setField } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { shell } from '../../compatibility/applications/reader.js';
 import { OUTSIDE_ADDRESS, OUTSIDE_NAME, STOP_OUTSIDE, startOutside } from '../../lookups/upstream.mjs';
+import { startOrStop } from '../../on-connections.js';
 import { Computer } from '../computer.js';
-import { BRIDGE, RESOLVER } from '../resolver-cluster.js';
+import { AGENT, BRIDGE, RESOLVER } from '../resolver-cluster.js';
 import { afterEarlierTests, more } from '../steps.js';
-import { bareHosts, CONSUL, firstNodes, range, rangeDocument, until } from '../support.js';
+import { bareHosts, CONSUL, firstNodes, newContext, range, rangeDocument, until } from '../support.js';
 
 const NAME_SERVERS = range.hosts.slice(1, 3);
 const [FIRST = '', SECOND = ''] = NAME_SERVERS.map(({ address }) => address);
@@ -29,7 +30,26 @@ const untilResolved = (withinMs: number) =>
     ).includes(OUTSIDE_ADDRESS),
   );
 
-more.describe('the resolver’s watchdog', () => {
+const STOP_ALL = 'docker stop $(docker ps -q)';
+const WEB = `docker run -d --init --name web -p 8080:80 -l SERVICE_NAME=web --entrypoint httpd ${CONSUL} -f -p 80 -h /etc`;
+
+/** Returns which of the agent, the registrar and the resolver run. */
+const running = async () =>
+  (
+    await onHost(
+      'for one in cluster registrar resolver; do [ -z "$(docker ps -q -f label=raftyard.$one)" ] || echo $one; done',
+    )
+  ).split('\n');
+const untilRunning = (...names: string[]) =>
+  until(names.join(), 60_000, async () => (await running()).join() === names.join());
+const untilWebResolves = () =>
+  until('the service', 90_000, async () =>
+    (await onHost(`docker exec web nslookup -type=a web.service.consul ${BRIDGE} || true`)).includes(
+      `Address: ${range.hosts[0]?.address}`,
+    ),
+  );
+
+describe('the resolver’s watchdog', () => {
   const computer = new Computer();
   let plain: Topology;
   const expectEmptyPlan = () => computer.must('plan', computer.file, '--detailed-exitcode');
@@ -44,7 +64,7 @@ more.describe('the resolver’s watchdog', () => {
     await bareHosts(plain);
     await Promise.all(NAME_SERVERS.map(({ name, address }) => shell(name, startOutside(address))));
     await setServer(FIRST);
-    computer.write(plain);
+    computer.write({ ...plain, registerContainers: {} });
     await applyWith('resolver', true);
   }, 600_000);
   afterAll(async () => {
@@ -55,22 +75,58 @@ more.describe('the resolver’s watchdog', () => {
     ]);
   });
 
-  it('follows the host without a restart, and keeps the last servers if the host names only the resolver', async () => {
-    const started = `docker inspect -f '{{.State.StartedAt}}' ${RESOLVER}`;
-    const before = await onHost(started);
-    await shell('docker02', STOP_OUTSIDE);
-    await sleep(QUIET_MS);
-    await setServer(SECOND);
-    await untilResolved(30_000);
+  it('starts the agent and the registrar after all containers were stopped, once a labeled one runs', async () => {
+    await onHost(`${WEB}; ${STOP_ALL}`);
+    await untilRunning('resolver');
+    await sleep(QUIET_MS + 2000);
+    expect(await running()).toEqual(['resolver']);
+    await onHost('docker start web');
+    await untilWebResolves();
+    const log = await onHost('journalctl -q -o cat -t raftyard-resolver -n 2');
+    expect(log).toMatch(/^Starting the agent .*\nStarting the registrar /);
     await expectEmptyPlan();
-    await setServer(BRIDGE);
-    await sleep(QUIET_MS);
-    expect(await upstream()).toEqual([SECOND]);
-    await expectEmptyPlan();
-    expect(await onHost(started)).toBe(before);
   });
 
-  it('does not start a stopped Docker, and returns with it', async () => {
+  const stopByRaftyard = async () => {
+    const context = newContext(plain);
+    await startOrStop(plain, 'node1', 'stop', context, true).finally(() => context.close());
+  };
+  const PEERS = '/var/lib/docker/volumes/raftyard-*/_data/raft';
+
+  more.it.each<[string, () => Promise<unknown>]>([
+    ['was stopped alone', () => onHost(`docker stop ${AGENT}; sleep 3; ${STOP_ALL}`)],
+    ['Raftyard stopped just before', () => stopByRaftyard().then(() => onHost(STOP_ALL))],
+    ['Raftyard was told to stop afterwards', () => onHost(STOP_ALL).then(stopByRaftyard)],
+    ['has a peers.json', () => onHost(`${STOP_ALL}; cd ${PEERS}; echo [] >peers.json`)],
+    ['has no restart policy', () => onHost(`docker update --restart no ${AGENT}; ${STOP_ALL}`)],
+  ])('leaves an agent stopped that %s', async (_, stop) => {
+    await stop();
+    await onHost('docker start web');
+    // The watchdog decides on the agent first.
+    await untilRunning('registrar', 'resolver');
+    await onHost(`rm -f ${PEERS}/peers.json; docker update --restart always ${AGENT}; docker start ${AGENT}`);
+    await untilWebResolves();
+  });
+
+  more.it(
+    'follows the host without a restart, and keeps the last servers if the host names only the resolver',
+    async () => {
+      const started = `docker inspect -f '{{.State.StartedAt}}' ${RESOLVER}`;
+      const before = await onHost(started);
+      await shell('docker02', STOP_OUTSIDE);
+      await sleep(QUIET_MS);
+      await setServer(SECOND);
+      await untilResolved(30_000);
+      await expectEmptyPlan();
+      await setServer(BRIDGE);
+      await sleep(QUIET_MS);
+      expect(await upstream()).toEqual([SECOND]);
+      await expectEmptyPlan();
+      expect(await onHost(started)).toBe(before);
+    },
+  );
+
+  more.it('does not start a stopped Docker, and returns with it', async () => {
     await onHost('systemctl stop docker.service');
     await sleep(QUIET_MS);
     expect(await onHost('systemctl is-active docker.service || true')).toBe('inactive');
@@ -78,7 +134,7 @@ more.describe('the resolver’s watchdog', () => {
     await until('the resolver', 15_000, isRunning);
   });
 
-  it('backs off without the image, and recreates the resolver once the image is back', async () => {
+  more.it('backs off without the image, and recreates the resolver once the image is back', async () => {
     const since = await onHost('date +%s');
     await onHost(
       `docker tag ${RESOLVER_IMAGE} aside; docker rmi ${RESOLVER_IMAGE}; docker rm -f ${RESOLVER}`,
@@ -92,14 +148,14 @@ more.describe('the resolver’s watchdog', () => {
     await expectEmptyPlan();
   });
 
-  it('waits for an apply, but not for good', async () => {
+  more.it('waits for an apply, but not for good', async () => {
     await onHost(`${pauseWatchdog(plain.id)}; docker stop ${RESOLVER}`);
     await sleep(6 * QUIET_MS);
     expect(await isRunning()).toBe(false);
     await until('the resolver', 45_000, isRunning);
   });
 
-  it('is removed by its key', async () => {
+  more.it('is removed by its key', async () => {
     await applyWith('watchdog', false);
     await expectEmptyPlan();
     expect(await onHost("find /etc/systemd /run -maxdepth 3 -name 'raftyard-resolver-*'")).toBe('');

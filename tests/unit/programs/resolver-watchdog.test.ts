@@ -5,34 +5,17 @@ import {
   resolverPaths,
   SOURCE_COMMENT,
 } from '../../../src/shared/capabilities/dns/desired/resolver.js';
-import { watchdogFiles } from '../../../src/shared/capabilities/dns/desired/watchdog.js';
 import { watchdogPaths } from '../../../src/shared/capabilities/dns/desired/watchdog-control.js';
-import { INNER_ADDRESS } from '../../../src/shared/capabilities/dns/document/inner-address.js';
 import { RESTART_HOME } from '../../../src/shared/desired/engine-restart.js';
-import type { DesiredResolver } from '../../../src/shared/desired/types.js';
 import { StubbedHost } from './stubbed-host.js';
+import { ANSWERS, CLUSTER, SOCKET, watchdogScript } from './watchdog-script.js';
 
-const CLUSTER = '0a1b2c3d-0000-4000-8000-000000000000';
 const { corefile, proven } = resolverPaths(CLUSTER);
 const { script, pause, lock } = watchdogPaths(CLUSTER);
 const DIGEST = `sha256:${'a'.repeat(64)}`;
 
-/** A file stands in for the socket: what follows the query in it is the answer. */
-const SOCKET = `/run/udp/${INNER_ADDRESS}/53`;
-const ANSWERS = { [SOCKET]: 'x'.repeat(100) };
-
-/** Replaces two builtins. A wait advances the clock, runs the file of that second, and ends the watchdog at the last one. */
-const builtins = (seconds: number): string => `tenths=0
-kill() { signal "$@"; }
-read() {
-  [[ $* == *'-u 4'* ]] || { builtin read "$@"; return; }
-  if [ "$3" = 2 ]; then tenths=$((tenths + 20)); else tenths=$((tenths + 5)); fi
-  echo "$((tenths / 10)).00 0" >/proc/uptime
-  [ ! -e /run/at/$((tenths / 10)) ] || . /run/at/$((tenths / 10))
-  ((tenths < ${seconds * 10})) || rm "$0"
-}`;
-
 const DOCKER = `case $* in
+  events* | *status=exited*) ;;
   ps*) [ ! -s /run/state ] || echo r1 ;;
   *State.Status*) cat /run/state ;;
   *State.Pid*) cat /run/pid ;;
@@ -56,29 +39,20 @@ interface State {
 /** Returns the actions, each with its second. */
 async function watch({ status = 'exited', digest, seconds = 3, files = {}, stubs = {} }: State) {
   const host = new StubbedHost('bash');
-  const container = {
-    name: 'resolver',
-    image: 'coredns:1',
-    command: ['-conf', `a 'b' $c`],
-    labels: { x: '*' },
-    binds: [],
-  };
-  const resolver = { container, image: { from: 'coredns:1', digest } } as unknown as DesiredResolver;
-  const text = watchdogFiles(CLUSTER, resolver)[0]?.content ?? '';
   const all = {
-    [script]: text.replace('\n', () => `\n${builtins(seconds)}\n`).replace('/dev/udp/', '/run/udp/'),
+    [script]: watchdogScript(seconds, { digest }),
     [corefile]: corefileWith('192.0.2.1'),
     [SOCKET]: '',
     '/etc/resolv.conf': 'nameserver 192.0.2.1\n',
     '/proc/uptime': '0.00 0\n',
-    '/run/state': status && `${status} 2020-01-01T00:00:00Z\n`,
+    '/run/state': status && `${status} 2020-01-01T00:00:00Z 2020-01-02T00:00:00Z\n`,
     '/run/pid': '7\n',
     '/run/image': 'id\n',
     ...files,
   };
   for (const [path, content] of Object.entries(all)) host.write(path, content);
   const signal = `read -r now _ </proc/uptime; echo "\${now%.*}: kill $*" >>/run/actions`;
-  host.stub({ docker: DOCKER, systemctl: '', signal, ...stubs });
+  host.stub({ docker: DOCKER, systemctl: '', chgrp: '', signal, ...stubs });
   expect((await host.run(script)).code).toBe(0);
   return { host, actions: (host.read('/run/actions') ?? '').trim().replaceAll('\n', ', ') };
 }

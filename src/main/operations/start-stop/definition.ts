@@ -12,6 +12,7 @@ import type { Operation } from '../../engine/runner/operation.js';
 import { dockerError, dockerStatus } from '../../host/docker/errors.js';
 import { stopIfAborted } from '../../lib/wait.js';
 import { nodeLocks, SAFE_TO_STOP_MS, withGate } from './gate.js';
+import { keepStopped } from './keep-stopped.js';
 
 export interface AgentRequest {
   readonly node: string;
@@ -46,6 +47,8 @@ export function define(
           await waitUntilSafeToStop(gate, node, SAFE_TO_STOP_MS).catch(asOverridable);
         if (!stops && !info.State.Running && place.node.role === 'server')
           await refusePeerList(gate.connection, { name, id: info.Id, image: info.Config.Image });
+        // Also an agent that is stopped already, because the watchdog may be waiting to start it.
+        if (stops) await keepStopped(gate.connection, topology.id, info);
         return info;
       }),
     begin: async ({ State: { Running, Paused } }) =>

@@ -6,6 +6,7 @@ import type { AgentListeners, DesiredDns, DesiredResolver } from '../../../desir
 import { groupBy } from '../../../group-by.js';
 import { oncePer } from '../../../memo.js';
 import { allNodes } from '../../../topology/create.js';
+import { registrarSettingsOf } from '../../../topology/registrar-preview.js';
 import type { Topology } from '../../../topology/types.js';
 import { defined } from '../../../values/defined.js';
 import { isLoopback, parseImage } from '../../../values/index.js';
@@ -30,9 +31,10 @@ const commonParts = oncePer((topology: Topology) => {
   const wanted = resolverImage(topology);
   if (wanted === undefined) return undefined;
   const runs = { container: resolverContainer(topology.id, wanted.image), image: desiredImage(wanted) };
+  const readsVariables = registrarSettingsOf(topology).variables !== false;
   return {
     ...runs,
-    watchdog: topology.dns?.watchdog === false ? [] : watchdogFiles(topology.id, runs),
+    watchdog: topology.dns?.watchdog === false ? [] : watchdogFiles(topology.id, { ...runs, readsVariables }),
     ...(!hasOption(parseImage(wanted.image).tag, 'read_timeout') && { withoutTimeouts: true as const }),
   };
 });

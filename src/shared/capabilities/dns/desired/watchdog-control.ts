@@ -1,5 +1,6 @@
 /** POSIX shell code that installs, pauses and removes the resolver's watchdog. It runs as root, with `set -e`, and can be repeated. */
 
+import { keptStoppedPath } from '../../../desired/lock-paths.js';
 import { parent } from '../../../desired/paths.js';
 import type { DesiredFile } from '../../../desired/types.js';
 import { quote } from '../../../shell/quote.js';
@@ -20,6 +21,9 @@ export function watchdogPaths(clusterId: string) {
     pause: `/run/${resolverName(clusterId)}.pause`,
     /** Only root can open it, so no other user can hold it. */
     lock: `/run/${resolverName(clusterId)}.flock`,
+    /** Lists the times at which the resolver was stopped, while containers that stopped with it may wait for their start. */
+    stops: `/run/${resolverName(clusterId)}.stops`,
+    kept: keptStoppedPath(clusterId),
   };
 }
 
@@ -64,9 +68,9 @@ export const installWatchdog = (clusterId: string, files: readonly DesiredFile[]
   ].join('\n');
 
 export function removeWatchdog(clusterId: string): string {
-  const { script, service, link, pause, lock } = watchdogPaths(clusterId);
+  const { script, service, link, pause, lock, stops, kept } = watchdogPaths(clusterId);
   return `${stop(clusterId)}
 if [ -L ${link} ]; then rm ${link}; rmdir ${parent(link)} 2>/dev/null || true; fi
 if [ -e ${service} ]; then rm ${service}; systemctl daemon-reload; fi
-rm -f ${script} ${preparedPath(script)} ${preparedPath(service)} ${pause} ${lock}`;
+rm -f ${script} ${preparedPath(script)} ${preparedPath(service)} ${pause} ${lock} ${stops} ${kept}`;
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Revives the resolver, and makes it follow the host's DNS servers. dns.watchdog: false removes this program.
+# Revives the resolver and what was stopped with it, and makes it follow the host's DNS servers. dns.watchdog: false removes this program.
 
 # The resolver: its label and image, the digest to which that is pinned, and the command that creates it.
 : "${label:?}" "${image:?}" "${digest?}" "${proven_file:?}" "${run_command[@]:?}"
@@ -7,6 +7,8 @@
 : "${corefile:?}" "${own_name:?}" "${source_comment:?}" "${inner_address:?}" "${own_query:?}"
 # Where the host's servers are listed, and where Raftyard shows that it is at work.
 : "${uplink_file:?}" "${resolved_file:?}" "${pause_file:?}" "${lock_file:?}" "${restart_home:?}"
+# The files of start_stopped.
+: "${stops_file:?}" "${kept_file:?}"
 
 export LC_ALL=C DOCKER_HOST=unix:///var/run/docker.sock
 umask 077
@@ -55,8 +57,10 @@ has_just_started() {
 revive() {
   id=$(resolvers --latest) || return
   [ -n "$id" ] || { create; return; }
-  about=$(docker inspect --format '{{.State.Status}} {{.State.StartedAt}}' "$id") || return
-  case ${about% *} in
+  about=$(docker inspect --format '{{.State.Status}} {{.State.StartedAt}} {{.State.FinishedAt}}' "$id") || return
+  read -r status started finished <<<"$about"
+  note_stop "$id" "$status" "$started" "$finished"
+  case $status in
     removing) return "$not_now" ;;
     dead)
       docker rm -f "$id" >/dev/null && create
@@ -64,7 +68,7 @@ revive() {
       ;;
     paused) set -- unpause ;;
     running)
-      if has_just_started "${about#* }"; then return "$not_now"; fi
+      if has_just_started "$started"; then return "$not_now"; fi
       set -- restart -t 0
       ;;
     restarting) set -- restart -t 0 ;;
@@ -79,7 +83,7 @@ count_miss() {
   ((++misses >= 3 && now >= next)) || return 0
   if_allowed revive
   [ $? != "$not_now" ] || return 0
-  misses=0
+  misses=0 next_listing=0 examined=''
   next=$((now + delay))
   delay=$((delay < 30 ? delay * 2 : 60))
 }
@@ -116,12 +120,23 @@ compare_servers() {
   compared=$inputs
 }
 
+# After a stop of the resolver, lists the running containers every 10 seconds. It looks closer when they change, and once a minute.
+follow_stop() {
+  [ -s "$stops_file" ] && ((now >= next_listing)) && ! has_unfinished_work || return 0
+  next_listing=$((now + 10))
+  local listing
+  listing="$((now / 60)) $(if_allowed docker ps -q)" || return
+  [ "$listing" = "$examined" ] || { if_allowed start_stopped && examined=$listing; }
+}
+
 # A read from the empty pipe waits without starting a process.
 rest() { read -r -t "$1" -u 4 _; }
 
 exec 4<> <(:) || exit
 : >>"$lock_file"
-misses=0 delay=5 next=0 compared=
+# Raftyard also stops agents through a login that may use Docker, but has no root.
+: >>"$kept_file" && chgrp --reference="${DOCKER_HOST#unix://}" "$kept_file" && chmod 620 "$kept_file"
+misses=0 delay=5 next=0 compared='' next_listing=0 examined=''
 while [ -e "$0" ]; do
   IFS=. read -r now _ </proc/uptime
   if answers; then
@@ -130,5 +145,6 @@ while [ -e "$0" ]; do
   else
     count_miss
   fi
+  follow_stop
   if ((misses == 1 || misses == 2)); then rest 0.5; else rest 2; fi
 done

@@ -1,24 +1,32 @@
-/** The files of the watchdog: a systemd unit that revives the resolver, and makes it follow the host's DNS servers. */
+/** The files of the watchdog: a systemd unit that revives the resolver and what was stopped with it, and makes it follow the host's DNS servers. */
 import { companionRunCommand } from '../../../desired/companion.js';
 import { RESTART_HOME } from '../../../desired/engine-restart.js';
+import { CLUSTER_LABEL } from '../../../desired/labels.js';
+import { lockPath, workPrefix } from '../../../desired/lock-paths.js';
 import { resolverPath } from '../../../desired/paths.js';
 import type { DesiredFile, DesiredResolver } from '../../../desired/types.js';
 import { LIBRARY, programText } from '../../../shell/program.js';
+import { REGISTRAR_LABEL } from '../../registrar/desired/paths.js';
 import { HOST_SERVERS, HOST_SERVERS_VALUES } from './host-servers.js';
+import LABELED_AWK from './labeled.awk?raw';
 import { queryBytes } from './query-bytes.js';
 import RELOAD from './reload.sh?raw';
 import { RESOLVER_LABEL, RESOLVER_OWN_NAME, resolverPaths, SOURCE_COMMENT } from './resolver.js';
+import STOPPED_TOGETHER from './stopped-together.sh?raw';
 import WATCHDOG from './watchdog.sh?raw';
 import { watchdogPaths } from './watchdog-control.js';
 
-type Watched = Pick<DesiredResolver, 'container' | 'image'>;
+interface Watched extends Pick<DesiredResolver, 'container' | 'image'> {
+  /** Whether a container's environment variables count like its labels. */
+  readonly readsVariables: boolean;
+}
 
 /** Defines `reload`, with which a run changes the resolver's settings as the watchdog does. */
 export const RELOAD_FUNCTION = LIBRARY + RELOAD;
 
-function script(clusterId: string, { container, image }: Watched): string {
+function script(clusterId: string, { container, image, readsVariables }: Watched): string {
   const { corefile, proven } = resolverPaths(clusterId);
-  const { pause, lock } = watchdogPaths(clusterId);
+  const { pause, lock, stops, kept } = watchdogPaths(clusterId);
   const values = {
     label: `${RESOLVER_LABEL}=${clusterId}`,
     image: container.image,
@@ -33,9 +41,17 @@ function script(clusterId: string, { container, image }: Watched): string {
     pause_file: pause,
     lock_file: lock,
     restart_home: RESTART_HOME,
+    agent_label: `${CLUSTER_LABEL}=${clusterId}`,
+    registrar_label: `${REGISTRAR_LABEL}=${clusterId}`,
+    labeled_awk: LABELED_AWK,
+    reads_variables: Number(readsVariables),
+    stops_file: stops,
+    kept_file: kept,
+    run_lock: lockPath(clusterId),
+    work_prefix: workPrefix(clusterId),
     ...HOST_SERVERS_VALUES,
   };
-  return programText(WATCHDOG, values, [HOST_SERVERS, RELOAD]);
+  return programText(WATCHDOG, values, [HOST_SERVERS, RELOAD, STOPPED_TOGETHER]);
 }
 
 /** It starts after Docker and stops before it, but never starts Docker. */

@@ -1,0 +1,240 @@
+/** Which containers the resolver's watchdog starts after they were stopped together with the resolver. */
+import { statSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { resolverPaths } from '../../../src/shared/capabilities/dns/desired/resolver.js';
+import { watchdogPaths } from '../../../src/shared/capabilities/dns/desired/watchdog-control.js';
+import { RESTART_HOME } from '../../../src/shared/desired/engine-restart.js';
+import { lockPath, workPrefix } from '../../../src/shared/desired/lock-paths.js';
+import { StubbedHost } from './stubbed-host.js';
+import { ANSWERS, CLUSTER, SOCKET, watchdogScript } from './watchdog-script.js';
+
+const { script, pause, stops, kept } = watchdogPaths(CLUSTER);
+const DATA = '/var/lib/docker/volumes/a volume/_data';
+const RECORD = `${workPrefix(CLUSTER)}run`;
+
+/** The resolver stops at second 0, when the watchdog's clock starts. */
+const EPOCH = 1_600_000_000;
+const at = (second: number): string => new Date((EPOCH + second) * 1000).toISOString();
+const nanoseconds = (second: number): string => `${EPOCH + second}000000000\n`;
+
+const DATE = `[ "$1" != -d ] || exec date "$@"
+IFS=. read -r now _ </proc/uptime
+date -d "@$((${EPOCH} + now))" "$@"`;
+
+/** Each container is a file in /run/is, and each running application one in /run/apps. */
+const DOCKER = `for last; do :; done
+case $* in
+  events*) cat /run/events ;;
+  ps*raftyard.resolver=${CLUSTER}*) echo resolver ;;
+  ps*raftyard.cluster=${CLUSTER}*status=exited) cd /run/is; grep -ls ' exited ' agent* || : ;;
+  ps*raftyard.registrar=${CLUSTER}*status=exited) cd /run/is; grep -ls ' exited ' registrar || : ;;
+  'ps -q') ls /run/apps; cd /run/is; grep -l ' running ' * || : ;;
+  ps*status=running) ls /run/apps ;;
+  inspect*Labels*) shift 3; cd /run/apps; cat "$@" ;;
+  inspect*Mounts*) cat /run/mounts ;;
+  inspect*) cat /run/is/$last ;;
+  *' resolver') printf %100s >${SOCKET} ;;
+  *) IFS=. read -r now _ </proc/uptime; echo "$now: $*" >>/run/actions; sed -i 's/ exited / running /' /run/is/$last ;;
+esac`;
+
+interface Run {
+  readonly status?: string;
+  readonly started?: number;
+  readonly finished?: number;
+  readonly policy?: string;
+}
+
+const own = (
+  name: string,
+  { status = 'exited', started = -500, finished = 0.1, policy = 'always' }: Run,
+) => ({
+  [`/run/is/${name}`]: `/our-${name} ${status} ${at(started)} ${at(finished)} ${policy}\n`,
+});
+const agent = (run: Run) => own('agent', run);
+
+const WEB = { SERVICE_NAME: 'web' };
+const application = (started: number, labels: object | null = WEB, variables: string[] | null = null) =>
+  `${at(started)} ${JSON.stringify(labels)} ${JSON.stringify(variables)}\n`;
+
+/** Writes files at a second of the watchdog's clock. After the resolver's return, that clock has the odd seconds. */
+const later = (second: number, files: Readonly<Record<string, string>>) => ({
+  [`/run/at/${second}`]: Object.entries(files)
+    .map(([path, text]) => `printf %s '${text}' >${path}`)
+    .join('\n'),
+});
+
+interface State {
+  readonly seconds?: number;
+  readonly readsVariables?: boolean;
+  /** null leaves a file out. */
+  readonly files?: Readonly<Record<string, string | null>>;
+  readonly stubs?: Readonly<Record<string, string>>;
+}
+
+/** By default, everything has just been stopped, and a labeled container has started again. */
+async function watch({ seconds = 3, readsVariables, files = {}, stubs = {} }: State) {
+  const host = new StubbedHost('bash');
+  const all = {
+    [script]: watchdogScript(seconds, { readsVariables }),
+    [resolverPaths(CLUSTER).corefile]: '.',
+    [SOCKET]: '',
+    '/proc/uptime': '0.00 0\n',
+    '/run/events': '',
+    '/run/is/resolver': `exited ${at(-500)} ${at(0)}\n`,
+    ...agent({}),
+    ...own('registrar', {}),
+    '/run/mounts': `/opt/consul/config\n${DATA}\n\n`,
+    [`${DATA}/serf/local.snapshot`]: '',
+    '/run/apps/other': application(0.5, {}),
+    '/run/apps/web': application(0.5),
+    ...files,
+  };
+  for (const [path, content] of Object.entries(all)) if (content !== null) host.write(path, content);
+  host.stub({ docker: DOCKER, date: DATE, systemctl: 'echo running', chgrp: '', ...stubs });
+  const outcome = await host.run(script);
+  expect(outcome.code).toBe(0);
+  return { ...outcome, host, actions: (host.read('/run/actions') ?? '').trim().replaceAll('\n', ', ') };
+}
+
+const both = (second: number): string => `${second}: start agent, ${second}: start registrar`;
+const BOTH = both(1);
+const REGISTRAR = '1: start registrar';
+const NO_APPLICATION = { '/run/apps/web': null };
+
+const failing = (call: string, when = ':') => ({
+  docker: `case $* in ${call}) if ${when}; then exit 1; fi ;; esac\n${DOCKER}`,
+});
+const systemIs = (state: string) => ({ systemctl: `[ $1 = is-active ] || { echo ${state}; exit 1; }` });
+
+describe('after all containers were stopped, the watchdog', () => {
+  // biome-ignore format: one case per line
+  it.each<[string, State, string]>([
+    ['starts the agent, then the registrar, once', { seconds: 70 }, BOTH],
+    ['waits for a labeled container', { seconds: 140, files: { ...NO_APPLICATION, ...later(125, { '/run/apps/web': application(125) }) } }, both(131)],
+    ['does not count a container that never stopped, or is still stopping', { files: { '/run/apps/web': application(-0.2) } }, ''],
+    ['notices a restart of that container within a minute', { seconds: 62, files: { '/run/apps/web': application(-9), ...later(5, { '/run/apps/web': application(5) }) } }, both(61)],
+    ['waits for a client that is still leaving', { seconds: 12, files: { ...agent({ status: 'running' }), ...later(11, agent({ finished: 10.3 })) } }, `${REGISTRAR}, 11: start agent`],
+    ['starts a server that exited just before the resolver', { files: agent({ finished: -1.5 }) }, BOTH],
+    ['goes by the signal if the resolver exits late', { files: { '/run/events': nanoseconds(-4), ...agent({ finished: -4 }) } }, BOTH],
+    ['goes by the signal if the resolver has not exited', { files: { '/run/events': nanoseconds(0), '/run/is/resolver': `running ${at(-500)} ${at(-501)}\n` } }, BOTH],
+    ['needs no events', { stubs: failing('events*') }, BOTH],
+    ['does not take a hung resolver for a stopped one', { files: { '/run/is/resolver': `running ${at(-500)} ${at(0)}\n` } }, ''],
+    ['remembers the first stop after a second one', { files: { [stops]: nanoseconds(-100), ...agent({ finished: -100 }), ...NO_APPLICATION, ...later(1, { '/run/apps/web': application(1) }) } }, BOTH],
+    ['remembers the stop after its own restart', { files: { ...ANSWERS, [stops]: nanoseconds(0) } }, both(0)],
+    ['starts nothing if the resolver kept running', { files: ANSWERS }, ''],
+
+    ['leaves an agent that was stopped alone before', { files: agent({ finished: -2.5 }) }, REGISTRAR],
+    ['leaves an agent that was stopped alone afterwards', { seconds: 22, files: { ...agent({ status: 'running' }), ...later(13, agent({ finished: 13 })) } }, REGISTRAR],
+    ['leaves an agent that was started and stopped again', { files: agent({ started: 0.3, finished: 0.9 }) }, REGISTRAR],
+    ['leaves a registrar that was stopped alone', { files: own('registrar', { finished: -60 }) }, '1: start agent'],
+    ['leaves an agent that Raftyard stopped', { files: { [kept]: `agent ${at(-500)}\n` } }, REGISTRAR],
+    ['starts an agent that has run since Raftyard stopped it', { files: { [kept]: `agent ${at(-900)}\n` } }, BOTH],
+    ['leaves an agent without a restart policy, as after an apply', { files: agent({ policy: 'no' }) }, REGISTRAR],
+    ['leaves an agent with unless-stopped', { files: agent({ policy: 'unless-stopped' }) }, REGISTRAR],
+    ['leaves an agent with on-failure', { files: agent({ policy: 'on-failure' }) }, REGISTRAR],
+    ['leaves the agent that an update has set aside', { files: own('agent-before', { policy: 'no' }) }, BOTH],
+    ['leaves an agent that has a peers.json', { files: { [`${DATA}/raft/peers.json`]: '[]' } }, REGISTRAR],
+    ['leaves an agent whose data is gone', { files: { [`${DATA}/serf/local.snapshot`]: null } }, REGISTRAR],
+    ['creates no agent', { files: { '/run/is/agent': null } }, REGISTRAR],
+
+    ['starts nothing during a shutdown', { stubs: systemIs('stopping') }, ''],
+    ['starts them although another unit has failed', { stubs: systemIs('degraded') }, BOTH],
+    ['starts nothing while Raftyard holds its lock', { files: { [`${lockPath(CLUSTER)}/holder`]: '' } }, ''],
+    ['starts nothing if Raftyard takes its lock meanwhile', { stubs: { awk: `mkdir -p ${lockPath(CLUSTER)}; awk "$@"` } }, ''],
+    ['waits until an unfinished change is closed', { seconds: 8, files: { [`${RECORD}.open`]: '', '/run/at/7': `mv ${RECORD}.open ${RECORD}.closed` } }, both(7)],
+    ['starts nothing after an unfinished restart of Docker', { files: { [`${RESTART_HOME}/ran`]: '' } }, ''],
+    ['starts nothing while it is paused', { files: { ...ANSWERS, [stops]: nanoseconds(0), [pause]: '90\n' } }, ''],
+
+    ['starts nothing if the state of the system is unknown', { stubs: systemIs('') }, ''],
+    ['starts nothing if it cannot list the agents', { stubs: failing('*status=exited') }, ''],
+    ['starts nothing if it cannot inspect the agent', { stubs: failing('*RestartPolicy*') }, ''],
+    ['starts nothing if it cannot list the applications', { stubs: failing('*status=running') }, ''],
+    ['starts nothing if it cannot read their labels', { stubs: failing('*Labels*') }, ''],
+    ['starts nothing if it cannot read the mounts', { stubs: failing('*Mounts*') }, ''],
+    ['starts nothing if it cannot read what Raftyard stopped', { files: { '/run/at/0': `rm ${kept}` } }, ''],
+    ['starts nothing if awk fails', { stubs: { awk: 'exit 1' } }, ''],
+    ['starts nothing if date fails', { stubs: { date: 'exit 1' } }, ''],
+    ['repeats a failed read', { seconds: 12, files: later(5, { '/run/mended': '' }), stubs: failing('*Mounts*', '[ ! -e /run/mended ]') }, both(11)],
+    ['repeats a refused start after a minute', { seconds: 62, files: later(15, { '/run/mended': '' }), stubs: failing(`'start agent'`, '[ ! -e /run/mended ]') }, `${REGISTRAR}, 61: start agent`],
+  ])('%s', async (_, state, expected) => {
+    expect((await watch(state)).actions).toBe(expected);
+  });
+
+  it('logs what it starts', async () => {
+    const { stdout, stderr } = await watch({});
+    expect(stdout.match(/^Starting the [^,]+/gm)).toEqual([
+      'Starting the agent our-agent',
+      'Starting the registrar our-registrar',
+    ]);
+    expect(stderr).toBe('');
+  });
+
+  it('says once why an agent with a peers.json stays stopped, and leaves it when the file is gone', async () => {
+    const peers = `${DATA}/raft/peers.json`;
+    const { stdout, actions } = await watch({
+      seconds: 130,
+      files: { [peers]: '[]', '/run/at/71': `rm '${peers}'` },
+    });
+    expect(stdout.match(/.*stays stopped.*/g)).toEqual([expect.stringContaining('peers.json')]);
+    expect(actions).toBe(REGISTRAR);
+  });
+});
+
+describe('a labeled container', () => {
+  // biome-ignore format: one case per line
+  it.each<[object | null, string[] | null, boolean, boolean]>([
+    [{ a: 'b', SERVICE_80_NAME: 'web' }, null, false, true],
+    [{ SERVICE_tags: 'a' }, null, false, true],
+    [{ SERVICE_CHECK_HTTP: '/' }, null, false, true],
+    [{ ...WEB, SERVICE_IGNORE: '', SERVICE_81_IGNORE: '1' }, null, false, true],
+    [null, ['A=b', 'SERVICE_NAME=web'], true, true],
+    [null, ['SERVICE_NAME=web'], false, false],
+    [null, ['SERVICE_PORT=80', 'SERVICE_NAME=', 'service_name=web', 'MY_SERVICE_NAME=web'], true, false],
+    [{ SERVICE_NAME: '', SERVICE_CHECK_INTERVAL: '1s' }, null, true, false],
+    [{ ...WEB, SERVICE_IGNORE: 'true' }, null, false, false],
+    [WEB, ['SERVICE_IGNORE=1'], false, false],
+    [{ ...WEB, 'com.docker.compose.oneoff': 'True' }, null, false, false],
+    [{ ...WEB, 'com.docker.compose.oneoff': 'False' }, null, false, true],
+    [{ note: 'SERVICE_NAME=web', text: `\n${at(1)} {"SERVICE_NAME":"$(id)"}\tname=web` }, null, true, false],
+  ])('with labels %j and variables %j, if those count (%s): %s', async (labels, variables, readsVariables, counts) => {
+    const files = { '/run/apps/web': application(0.5, labels, variables) };
+    expect((await watch({ readsVariables, files })).actions).toBe(counts ? BOTH : '');
+  });
+});
+
+describe('the watchdog’s cost', () => {
+  /** Returns the commands of the second and third minute. */
+  async function laterCalls(files: NonNullable<State['files']>): Promise<readonly string[]> {
+    const tools = ['awk', 'cat', 'flock', 'grep', 'timeout'].map((tool) => [
+      tool,
+      `PATH=$ROOT/stubs:$PATH exec $(command -v ${tool}) "$@"`,
+    ]);
+    const { calls } = await watch({
+      seconds: 190,
+      files: { ...files, '/run/at/71': 'mark' },
+      stubs: { ...Object.fromEntries(tools), mark: '' },
+    });
+    expect(calls).toContain('mark');
+    return calls.slice(calls.indexOf('mark') + 1);
+  }
+
+  it('is no process once all containers run', async () => {
+    expect(await laterCalls({})).toEqual([]);
+  });
+
+  it('is no process beside an agent that stays stopped', async () => {
+    expect(await laterCalls(agent({ finished: -60 }))).toEqual([]);
+  });
+
+  it('is under one command a second while it waits', async () => {
+    const { length } = await laterCalls(NO_APPLICATION);
+    expect(length).toBeGreaterThan(0);
+    expect(length).toBeLessThan(120);
+  });
+});
+
+it('lets those who may use Docker add to the agents that stay stopped', async () => {
+  const { host, calls } = await watch({ files: ANSWERS });
+  expect(calls).toEqual([`chgrp --reference=/var/run/docker.sock ${kept}`]);
+  expect(statSync(host.path(kept)).mode & 0o777).toBe(0o620);
+});
