@@ -14,7 +14,8 @@ export async function proveDns(action: Action<'dns-proof'>, context: StepContext
   const { image, name, server } = action;
   const host = context.connection.host.name;
   const { code, output } = await runOneOff(context, `getent hosts ${name}`, {
-    name: `raftyard-lookup-${context.topology.id.slice(0, 8)}`,
+    // A host's two lookups can run at the same time.
+    name: `raftyard-lookup-${context.topology.id.slice(0, 8)}${name === RESOLVER_OWN_NAME ? '-resolver' : ''}`,
     Image: image,
     Entrypoint: ['sh', '-c', LOOKUP_SCRIPT, 'sh'],
     Cmd: [name],
