@@ -47,17 +47,21 @@ export function define(
           await waitUntilSafeToStop(gate, node, SAFE_TO_STOP_MS).catch(asOverridable);
         if (!stops && !info.State.Running && place.node.role === 'server')
           await refusePeerList(gate.connection, { name, id: info.Id, image: info.Config.Image });
-        // Also an agent that is stopped already, because the watchdog may be waiting to start it.
-        if (stops) await keepStopped(gate.connection, topology.id, info);
         return info;
       }),
-    begin: async ({ State: { Running, Paused } }) =>
-      (stops ? !Running : Running && !Paused) ? { ended: { changed: false } } : undefined,
+    begin: async (info, site) => {
+      const { Running, Paused } = info.State;
+      if (stops ? Running : !Running || Paused) return undefined;
+      // The resolver's watchdog may be waiting to start this agent.
+      if (stops) await withGate(site, host, ({ connection }) => keepStopped(connection, topology.id, info));
+      return { ended: { changed: false } };
+    },
     history: () => ({ operation, title, hosts: [host] }),
     run: ({ Id, State }, site) =>
       withGate(site, host, async (gate) => {
         if (needsQuorum) await stepDown(gate, node);
         stopIfAborted({ signal: gate.signal, host });
+        if (stops) await keepStopped(gate.connection, topology.id, { Id, State });
         const container = (await gate.connection.docker()).getContainer(Id);
         try {
           if (stops) await container.stop({ t: STOP_SECONDS });

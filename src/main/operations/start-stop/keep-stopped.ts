@@ -13,7 +13,7 @@ const APPEND = `[ ! -e "$1" ] || printf '%s\\n' "$2" >>"$1"`;
 export async function keepStopped(
   connection: HostConnection,
   clusterId: string,
-  { Id, State }: Docker.ContainerInspectInfo,
+  { Id, State }: Pick<Docker.ContainerInspectInfo, 'Id' | 'State'>,
 ): Promise<void> {
   // A failed write must not prevent the stop. The watchdog still leaves an agent alone that did not stop together with the resolver.
   await connection.script(APPEND, [keptStoppedPath(clusterId), `${Id} ${State.StartedAt}`], {
