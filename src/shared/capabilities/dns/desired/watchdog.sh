@@ -58,7 +58,9 @@ revive() {
   id=$(resolvers --latest) || return
   [ -n "$id" ] || { create; return; }
   about=$(docker inspect --format '{{.State.Status}} {{.State.StartedAt}} {{.State.FinishedAt}}' "$id") || return
-  read -r status started finished <<<"$about"
+  # Not a here-string, which older versions of bash write to a disk that may be full.
+  status=${about%% *} times=${about#* }
+  started=${times% *} finished=${times#* }
   note_stop "$id" "$status" "$started" "$finished"
   case $status in
     removing) return "$not_now" ;;
