@@ -5,6 +5,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { cachePath } from '../src/main/range/paths.js';
 
+export const COMPOSE = 'docker-compose=5.5.1';
+
 /**
  * Installs a package unless its file is already there; returns the path of that file.
  * @param spec `NAME=VERSION`

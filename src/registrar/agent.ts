@@ -23,6 +23,7 @@ export interface AgentCheck {
   readonly ServiceID: string;
   readonly Status: string;
   readonly Output?: string;
+  readonly Notes?: string;
   /** Such as `http`; absent before Consul 1.6.2. */
   readonly Type?: string;
 }
@@ -32,8 +33,15 @@ export interface AgentState {
   readonly checks: readonly AgentCheck[];
 }
 
+/** An instance in the catalog, with its own checks and those of its node. */
+export interface HealthEntry {
+  readonly Node: { readonly Node: string };
+  readonly Service: AgentService & { readonly CreateIndex: number; readonly ModifyIndex: number };
+  readonly Checks: readonly AgentCheck[];
+}
+
 export class ConsulAgent {
-  readonly #connections = new Agent({ keepAlive: true, maxSockets: 2 });
+  readonly #connections = new Agent({ keepAlive: true, maxSockets: 8 });
   readonly #watched = new WeakSet<Socket>();
 
   /** @param onDisconnect called when an idle connection closes: the agent may have restarted, and there is no need to poll for that */
@@ -47,7 +55,7 @@ export class ConsulAgent {
 
   /** Returns the calls for the given address and token. They throw an HttpError if the agent refuses. */
   with({ agent, token, node }: RegistrarSettings) {
-    const call = (method: string, path: string, body?: unknown): Promise<string> =>
+    const call = (method: string, path: string, body?: unknown, hasToken = true): Promise<string> =>
       send(
         {
           ...urlToHttpOptions(new URL(agent)),
@@ -56,7 +64,7 @@ export class ConsulAgent {
           path: `/v1/${path}`,
           headers: {
             'Content-Type': 'application/json',
-            ...(token === undefined ? {} : { 'X-Consul-Token': token }),
+            ...(token === undefined || !hasToken ? {} : { 'X-Consul-Token': token }),
           },
           timeout: TIMEOUT_MS,
         },
@@ -64,7 +72,14 @@ export class ConsulAgent {
       );
     const values = async <T>(path: string): Promise<T[]> =>
       Object.values<T>(JSON.parse(await call('GET', path)));
+    const health = async (name: string, hasToken: boolean): Promise<HealthEntry[]> =>
+      JSON.parse(await call('GET', `health/service/${name}?consistent`, undefined, hasToken)) ?? [];
     return {
+      leader: async (): Promise<string> => JSON.parse(await call('GET', 'status/leader')),
+      /** With ACLs, the registrar's token shows only its own node. */
+      health: (name: string) => health(name, true),
+      /** Without a token, the agent uses the one with which it answers DNS queries. */
+      healthForDns: (name: string) => health(name, false),
       async read(): Promise<AgentState> {
         const [services, checks] = await Promise.all([
           values<AgentService>('agent/services'),

@@ -21,7 +21,12 @@ export interface ContainerEvent {
   readonly Action: string;
   readonly Actor: {
     readonly ID: string;
-    readonly Attributes?: { readonly signal?: string; readonly exitCode?: string };
+    /** The container's labels are among them. */
+    readonly Attributes?: Readonly<Record<string, string>> & {
+      readonly name?: string;
+      readonly signal?: string;
+      readonly exitCode?: string;
+    };
   };
   /** Seconds since 1970. */
   readonly time: number;

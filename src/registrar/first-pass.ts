@@ -27,6 +27,14 @@ export const withShortInterval = (service: ServiceDefinition): ServiceDefinition
   ),
 });
 
+/** Returns a service that enters DNS only after its check has run, whatever its initial status. */
+export const startingCritical = (service: ServiceDefinition): ServiceDefinition => ({
+  ...service,
+  Checks: service.Checks.map((check) =>
+    check.CheckID === labelCheckId(service.ID) ? { ...check, Status: 'critical' } : check,
+  ),
+});
+
 /** What is known about a service since its container last started. */
 interface Run {
   /** The container's ID and start time. */

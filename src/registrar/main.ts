@@ -1,6 +1,9 @@
-/** Entry point of the registrar: `node registrar.cjs SETTINGS_FILE`. */
+/** Entry point of the registrar: `node registrar.cjs SETTINGS_FILE`. With `redeploy ARGUMENT…`, it calls the one that runs. */
 import { writeSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { settingsReader } from './files.js';
 import { messageOf } from './http.js';
+import { listen, relay } from './redeploy/socket.js';
 import { Registrar } from './registrar.js';
 
 function log(line: string): void {
@@ -11,10 +14,17 @@ function log(line: string): void {
   }
 }
 
-async function main([settingsFile, ...rest]: readonly string[]): Promise<void> {
-  if (settingsFile === undefined || rest.length > 0)
-    throw new Error('usage: node registrar.cjs SETTINGS_FILE');
-  const registrar = new Registrar(settingsFile, log);
+async function main([settingsFile, command, ...args]: readonly string[]): Promise<void> {
+  if (settingsFile === undefined || (command ?? 'redeploy') !== 'redeploy')
+    throw new Error('usage: node registrar.cjs SETTINGS_FILE [redeploy ARGUMENT...]');
+  const settings = settingsReader(settingsFile)();
+  if (command !== undefined) return await relay(settings, args);
+  const registrar = new Registrar(resolve(settingsFile), log);
+  listen(
+    settings,
+    (socket) => void registrar.redeploy(socket),
+    (error) => log(`redeploy cannot reach this registrar: ${messageOf(error)}`),
+  );
   // As process 1 it has no default handlers. Each write is complete in itself, so there is nothing to finish.
   for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => process.exit(0));
   process.on('SIGHUP', () => registrar.wake());

@@ -41,6 +41,11 @@ export class Mapper {
       });
   }
 
+  /** Returns a service that no container defines, with its revision. */
+  revised(service: ServiceDefinition): ServiceDefinition {
+    return withRevision(service, this.settings.token);
+  }
+
   /** Returns a service whose check fits its latest output. Its revision differs if the check does. */
   withWholeOutput(service: ServiceDefinition, output: string | undefined): ServiceDefinition {
     const fitted = withWholeOutput(service, output);

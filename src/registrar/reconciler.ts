@@ -10,12 +10,15 @@ import {
 import type { RegistrarSettings } from '../shared/capabilities/registrar/labels/settings.js';
 import { PASS_INTERVAL_MS } from '../shared/capabilities/registrar/labels/status.js';
 import type { RuntimeReason, ServiceDefinition } from '../shared/capabilities/registrar/labels/types.js';
+import { isClaimId } from '../shared/values/claims.js';
 import type { AgentApi, AgentState } from './agent.js';
 import type { Containers, ContainerView } from './containers.js';
 import { type Change, type Differences, differences } from './differences.js';
-import { FirstPasses, SHORT_INTERVAL_MS } from './first-pass.js';
+import { FirstPasses, SHORT_INTERVAL_MS, startingCritical } from './first-pass.js';
 import { HttpError } from './http.js';
 import { Mapper } from './mapper.js';
+import type { Hold } from './redeploy/hold.js';
+import { type Instance, instancesOf } from './redeploy/instances.js';
 
 /** How long a pass waits for inspections. One that takes longer starts another pass. */
 const INSPECTION_WAIT_MS = 50;
@@ -54,7 +57,10 @@ export class Reconciler {
   #catalogDueAt = 0;
   #isInterrupted = false;
 
-  constructor(private readonly log: (line: string) => void) {}
+  constructor(
+    private readonly log: (line: string) => void,
+    private readonly holds: ReadonlySet<Hold>,
+  ) {}
 
   /** Ends the current pass after its current write, so that a deregistration does not wait for a long series of registrations. */
   interrupt(): void {
@@ -78,15 +84,23 @@ export class Reconciler {
     const view = containers.view(Date.now());
     if (this.#mapper?.settings !== settings) this.#mapper = new Mapper(settings);
     const mapper = this.#mapper;
-    const services = mapper.services(
+    const defined = instancesOf(
+      mapper.services(view.running, registeredContainers(state.services.map(({ Meta }) => Meta))),
       view.running,
-      registeredContainers(state.services.map(({ Meta }) => Meta)),
     );
+    const holds = [...this.holds];
+    const services = holds.reduce((left, hold) => hold.apply(left), defined).map(({ service }) => service);
+    const claims = holds.flatMap((hold) => hold.claims(defined, settings.address));
     const { waiting, outdated } = this.#firstPasses.update(services, view.running, state, Date.now());
     const outputs = new Map(state.checks.map(({ CheckID, Output }) => [CheckID, Output]));
     const fitted = services.map((one) => mapper.withWholeOutput(one, outputs.get(labelCheckId(one.ID))));
     const wanted = fitted.map((one) => (waiting.has(one.ID) ? mapper.withShortInterval(one) : one));
-    const found = differences(wanted, view.unsettled, outdated, state);
+    const found = differences(
+      [...claims.map((claim) => mapper.revised(claim)), ...wanted],
+      view.unsettled,
+      outdated,
+      state,
+    );
     const writes = this.#due(found);
 
     const deadline = performance.now() + WRITING_MS;
@@ -112,12 +126,14 @@ export class Reconciler {
     const delays = [...retries, ...(writes.length === 0 ? [] : [isComplete ? 1000 : 0])];
     // No event reports that a check has passed. DNS does not wait for this pass; only the check's own interval does.
     if (waiting.size > 0) delays.push(2 * SHORT_INTERVAL_MS);
-    const missing = [...this.#refusals.values()].filter(({ change }) => change.kind === 'register').length;
+    const missing = [...this.#refusals.values()].filter(
+      ({ change }) => change.kind === 'register' && !isClaimId(change.id),
+    ).length;
     return {
       isComplete,
       nextInMs: delays.length === 0 ? undefined : Math.min(...delays),
       services: wanted.length - found.taken.length - missing,
-      containers: this.#reasons(settings, view, found),
+      containers: this.#reasons(settings, view, defined, found),
     };
   }
 
@@ -138,14 +154,7 @@ export class Reconciler {
 
   /** Consul removes a service after `CHECK_DEREGISTER_AFTER`. While its container runs it comes back, but not as passing. */
   #withoutInitialStatus(service: ServiceDefinition): ServiceDefinition {
-    const id = labelCheckId(service.ID);
-    if (!this.#critical.has(id)) return service;
-    return {
-      ...service,
-      Checks: service.Checks.map((check) =>
-        check.CheckID === id ? { ...check, Status: 'critical' } : check,
-      ),
-    };
+    return this.#critical.has(labelCheckId(service.ID)) ? startingCritical(service) : service;
   }
 
   /** Returns false if the token was not allowed to make the change. */
@@ -157,7 +166,7 @@ export class Reconciler {
         this.#renewedAt.set(key, performance.now());
       } else if (change.kind === 'register') {
         await agent.register(this.#withoutInitialStatus(change.service));
-        this.log(`registered ${change.id} as ${change.service.Name}`);
+        if (!isClaimId(change.id)) this.log(`registered ${change.id} as ${change.service.Name}`);
       } else {
         await agent.deregister(change.id);
         this.#critical.delete(labelCheckId(change.id));
@@ -201,6 +210,7 @@ export class Reconciler {
   #reasons(
     settings: RegistrarSettings,
     view: ContainerView,
+    defined: readonly Instance[],
     { taken }: Differences,
   ): Record<string, RuntimeReason[]> {
     const reasons: Record<string, RuntimeReason[]> = Object.create(null);
@@ -209,6 +219,9 @@ export class Reconciler {
     };
     for (const { id, services } of mapContainers(view.stopping, settings))
       if (services.length > 0) add(id, { code: 'stopping' });
+    for (const { service, container } of defined)
+      if ([...this.holds].some((hold) => hold.replaces(service.Name)))
+        add(container.id, { code: 'redeploying', id: service.ID });
     for (const [id, detail] of view.errors) add(id, { code: 'unreadable', detail });
     for (const { container, id } of taken) add(container, { code: 'id-taken', id });
     for (const { change, detail } of this.#refusals.values())

@@ -1,4 +1,5 @@
 /** The registrar's loop. Events only wake it: every pass compares all containers with the agent. */
+import type { Duplex } from 'node:stream';
 import type { RegistrarSettings } from '../shared/capabilities/registrar/labels/settings.js';
 import {
   PASS_INTERVAL_MS,
@@ -7,12 +8,15 @@ import {
 } from '../shared/capabilities/registrar/labels/status.js';
 import { ConsulAgent } from './agent.js';
 import { Alarm } from './alarm.js';
+import type { Containers } from './containers.js';
 import { Drain } from './drain.js';
 import { Engine } from './engine.js';
 import { Exits } from './exits.js';
 import { exitsFile, readExits, settingsReader, writeState } from './files.js';
 import { HttpError, messageOf } from './http.js';
 import { Reconciler } from './reconciler.js';
+import type { Host } from './redeploy/host.js';
+import { serve } from './redeploy/run.js';
 import { Watcher } from './watcher.js';
 
 /** A refused connection costs nothing, and a restarted agent should get its services back at once. */
@@ -31,6 +35,7 @@ export class Registrar {
   readonly #watcher: Watcher;
   readonly #agent: ConsulAgent;
   readonly #exits: Exits;
+  readonly #host: Host;
   #savedExits: Exits['all'];
   #drain: Drain | undefined;
   #settings: RegistrarSettings;
@@ -49,16 +54,29 @@ export class Registrar {
   ) {
     this.#readSettings = settingsReader(settingsFile);
     this.#settings = this.#readSettings();
-    this.#reconciler = new Reconciler(log);
+    const engine = new Engine(this.#settings.dockerSocket);
+    this.#host = {
+      holds: new Set(),
+      listeners: new Set(),
+      engine,
+      settings: () => this.#settings,
+      agent: () => this.#agent.with(this.#settings),
+      containers: () => this.#containers(),
+      wake: () => this.wake(),
+    };
+    this.#reconciler = new Reconciler(log, this.#host.holds);
     this.#savedExits = readExits(exitsFile(this.#settings));
     this.#exits = new Exits(this.#savedExits);
     this.#watcher = new Watcher(
-      new Engine(this.#settings.dockerSocket),
+      engine,
       (isUrgent) => {
         if (isUrgent) this.#reconciler.interrupt();
         this.wake();
       },
-      (event) => this.#exits.onEvent(event, this.#drain?.isActive === true),
+      (event) => {
+        this.#exits.onEvent(event, this.#drain?.isActive === true);
+        for (const listener of this.#host.listeners) listener(event, this.#exits.all[event.Actor.ID]);
+      },
     );
     this.#agent = new ConsulAgent(() => {
       this.#reconciler.reset();
@@ -70,6 +88,18 @@ export class Registrar {
   /** Starts a pass now. */
   wake(): void {
     this.#alarm.ring();
+  }
+
+  /** Serves a call of the program `redeploy`. */
+  redeploy(socket: Duplex): Promise<void> {
+    return serve(this.#host, socket);
+  }
+
+  #containers(): Containers {
+    if (this.#drain?.isActive) throw new Error('This host or its Docker is shutting down.');
+    const { containers, error = 'no answer yet' } = this.#watcher;
+    if (containers === undefined) throw new Error(`The registrar cannot read Docker: ${error}.`);
+    return containers;
   }
 
   /** Takes the services out of DNS, because the host or Docker is about to stop. */

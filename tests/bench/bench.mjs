@@ -86,6 +86,10 @@ const PARTS = {
     const hosts = await hostsOf(3);
     return (await import('./lib/first-deployment.mjs')).firstDeploymentPart(hosts, givenImage(hosts), rounds);
   },
+  async redeploy(hostsOf, _folder, rounds) {
+    const hosts = await hostsOf(3);
+    return (await import('./lib/redeploy.mjs')).redeployPart(hosts, givenImage(hosts), rounds);
+  },
   async quorum(hostsOf, _folder, rounds, rangeTopology) {
     const hosts = await hostsOf(3);
     return quorumPart(hosts, rangeTopology(RANGE, { firewall: 'leave', image: modernImage(hosts) }), rounds);

@@ -1,4 +1,4 @@
-/** Runs the guide's scripts for redeploying a service and for rebooting its hosts, and a client that calls the service by name meanwhile. */
+/** Runs the guide's script for rebooting the hosts, and a client that calls a service by name during such a change. */
 import { copyFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { askDns } from '../../src/main/consul/dns.js';
@@ -7,7 +7,6 @@ import { pause } from '../../src/main/lib/wait.js';
 import { commandLine } from '../../src/shared/shell/quote.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { guideScript } from '../compatibility/applications/guide.js';
-import type { remoteEngines } from './compose.js';
 import type { Computer } from './computer.js';
 import { run } from './exported.js';
 import { onHost, range } from './support.js';
@@ -22,35 +21,9 @@ async function runScript(
   const raftyard = `raftyard() { ${program} "$@" ${commandLine(['--vault-passphrase-file', computer.passphrase])}; }`;
   const { code, output } = await run('sh', ['-c', [raftyard, ...lines].join('\n'), 'sh', ...args], {
     cwd: computer.folder,
-    env: { RAFTYARD_HOME: computer.home, COMPOSE_HTTP_TIMEOUT: '120' },
+    env: { RAFTYARD_HOME: computer.home },
   });
   if (code !== 0) throw new Error(`the script exited with code ${code}:\n${output}`);
-}
-
-/**
- * Runs the script for redeploying in a computer's folder, which has the service's directory. Practice hosts have no Compose, so `ssh` runs its command
- * on this computer, against the host's engine.
- * @param hosts by node
- * @throws Error if the script fails
- */
-export async function redeploy(
-  computer: Computer,
-  engines: ReturnType<typeof remoteEngines>,
-  service: string,
-  hosts: Readonly<Record<string, string>>,
-): Promise<void> {
-  const cases = await Promise.all(
-    Object.values(hosts).map(
-      async (host) => `root@${host}) export DOCKER_HOST=${await engines.address(host)};;`,
-    ),
-  );
-  const hasPlugin = (await run('docker', ['compose', 'version']).catch(() => undefined))?.code === 0;
-  const functions = [
-    `ssh() ( case $1 in ${cases.join(' ')} *) exit 255;; esac; eval "$2" )`,
-    ...(hasPlugin ? [] : ['docker() { shift; docker-compose "$@"; }']),
-  ];
-  const pairs = Object.entries(hosts).map(([node, host]) => `${node}=root@${host}`);
-  await runScript(computer, [...functions, guideScript('services')], [service, ...pairs]);
 }
 
 /** Runs the script for rebooting. A practice host stays off after `systemctl reboot`, so `ssh` starts it. @throws Error if it fails */

@@ -22,6 +22,7 @@ import {
   type AutopilotHealth,
   autopilotAnswer,
   checksAnswer,
+  checksWithClaimsAnswer,
   coordinatesAnswer,
   type HealthCheck,
   instancesAnswer,
@@ -201,7 +202,7 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
     serviceInstances: (service, from) =>
       get(instancesAnswer, `/v1/catalog/service/${encodeURIComponent(service)}?${routingQuery(from)}`),
     checks: (wait, from, state = 'any') =>
-      indexed(checksAnswer, `/v1/health/state/${state}?${routingQuery(from)}`, wait),
+      indexed(checksWithClaimsAnswer, `/v1/health/state/${state}?${routingQuery(from)}`, wait),
     coordinates: (wait) => orNull(indexed(coordinatesAnswer, '/v1/coordinate/nodes?stale', wait)),
     wanCoordinates: () => orNull(get(wanCoordinatesAnswer, '/v1/coordinate/datacenters?stale')),
     ...kvMethods(requester, host),

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { NOTES_PREFIX } from '../../shared/desired/services.js';
 import type { RegisteredService } from '../../shared/desired/types.js';
+import { isClaimId, withoutClaims } from '../../shared/values/claims.js';
 import type { HttpResponse } from '../host/types.js';
 import { list } from './list.js';
 import { nodePath } from './lookup.js';
@@ -19,11 +20,11 @@ const instance = serviceEntry
 export type NodeInstance = Omit<z.output<typeof instance>, 'tags'>;
 
 const byId = z.record(z.string(), instance);
-const agentAnswer = byId.transform((value) => Object.values(value));
+const agentAnswer = byId.transform((value) => withoutClaims(Object.values(value)));
 const catalogAnswer = z
   .object({ Services: byId.nullish() })
   .nullable()
-  .transform((value) => Object.values(value?.Services ?? {}));
+  .transform((value) => withoutClaims(Object.values(value?.Services ?? {})));
 const registration = serviceEntry.extend({
   /** Empty for an ordinary service; otherwise a proxy or gateway of the service mesh. */
   Kind: z.string().default(''),
@@ -39,7 +40,7 @@ const registrationsAnswer = z
   .transform((value) => {
     const node = value?.Node;
     if (node == null) return null;
-    const all = Object.values(value?.Services ?? {});
+    const all = Object.values(value?.Services ?? {}).filter(({ ID }) => !isClaimId(ID));
     const proxied = new Set(all.map((entry) => entry.Proxy?.DestinationServiceID));
     return all.map((entry) => ({
       ...instanceOf(node, entry),

@@ -1,6 +1,7 @@
 /** Service lookups and maintenance mode over the HTTP API: https://developer.hashicorp.com/consul/api-docs/health */
 import { z } from 'zod';
 import type { DnsSettings } from '../../shared/live/index.js';
+import { isClaimId, withoutClaims } from '../../shared/values/claims.js';
 import type { HttpResponse } from '../host/types.js';
 import { list } from './list.js';
 import type { Requester } from './requester.js';
@@ -20,7 +21,7 @@ const entry = z
   .transform(({ Node, Service, Checks }) => ({ ...instanceOf(Node, Service), checks: Checks }));
 /** Service instance with all its checks, including those of its node. */
 export type HealthEntry = z.output<typeof entry>;
-const entriesAnswer = list(entry);
+const entriesAnswer = list(entry).transform(withoutClaims);
 
 /** `null`, or an object with a `Node` of null, if the node is not registered. */
 const nodeAnswer = z
@@ -45,7 +46,11 @@ const schedule = z
   .transform(({ Type, Interval, Timeout }) => ({ type: Type, interval: Interval, timeout: Timeout }));
 export type AgentCheck = HealthCheck & z.output<typeof schedule>;
 const scheduledCheck = z.intersection(check, schedule);
-const agentChecksAnswer = z.record(text, scheduledCheck).transform((value) => Object.values(value));
+const ofInstances = (checks: readonly AgentCheck[]): AgentCheck[] =>
+  checks.filter(({ serviceId }) => !isClaimId(serviceId));
+const agentChecksAnswer = z
+  .record(text, scheduledCheck)
+  .transform((value) => ofInstances(Object.values(value)));
 
 export interface ServiceQuery {
   /** Absent: the agent's own datacenter. */
@@ -115,7 +120,8 @@ export function lookupMethods({ send, get, put, read, refuse }: Requester): Look
       return response.status === 200 ? read(queryAnswer, path, response) : refuse(path, response);
     },
     dnsSettings: () => get(dnsAnswer, '/v1/agent/self'),
-    nodeChecks: (node) => get(list(scheduledCheck), `/v1/health/node/${encodeURIComponent(node)}?stale`),
+    nodeChecks: (node) =>
+      get(list(scheduledCheck).transform(ofInstances), `/v1/health/node/${encodeURIComponent(node)}?stale`),
     agentChecks: () => get(agentChecksAnswer, '/v1/agent/checks'),
     async setMaintenance(service, on, reason) {
       const where =

@@ -3,6 +3,7 @@
  * version is rejected, never completed with defaults. `/v1/agent/self` is read in self.ts.
  */
 import { z } from 'zod';
+import { isClaimId, withoutClaims } from '../../shared/values/claims.js';
 import { measuredMs } from '../../shared/values/index.js';
 import { versionOf } from './fields.js';
 import { instanceOf, portsAnswer } from './service-instance.js';
@@ -196,9 +197,16 @@ export const check = z
     notes: c.Notes,
   }));
 /** Compiled, because a cluster can have thousands of checks. */
-export const checksAnswer = z
-  .compile(list(check))
-  .transform((all) => all.filter(({ serviceId }) => !isTrialId(serviceId)));
+const allChecks = z.compile(list(check));
+export const checksAnswer = allChecks.transform((all) =>
+  all.filter(({ serviceId }) => !isTrialId(serviceId) && !isClaimId(serviceId)),
+);
+/** Keeps the checks of the claims of redeploys. They are critical only to stay out of DNS, so here they pass. */
+export const checksWithClaimsAnswer = allChecks.transform((all) =>
+  all
+    .filter(({ serviceId }) => !isTrialId(serviceId))
+    .map((one) => (isClaimId(one.serviceId) ? { ...one, status: 'passing' } : one)),
+);
 export type HealthCheck = z.output<typeof checksAnswer>[number];
 
 export const keysAnswer = z.array(text);
@@ -207,31 +215,33 @@ export const keysAnswer = z.array(text);
 export const servicesAnswer = z.record(text, list(text));
 
 /** Compiled, like {@link checksAnswer}. */
-export const instancesAnswer = z.compile(
-  z.array(
-    z
-      .object({
-        Node: text,
-        Address: text,
-        ServiceID: text,
-        ServiceName: text,
-        ServiceAddress: text,
-        ServicePort: number,
-        ServicePorts: portsAnswer,
-        ServiceTags: list(text),
-      })
-      .transform((s) =>
-        instanceOf(s, {
-          ID: s.ServiceID,
-          Service: s.ServiceName,
-          Address: s.ServiceAddress,
-          Port: s.ServicePort,
-          Ports: s.ServicePorts,
-          Tags: s.ServiceTags,
-        }),
-      ),
-  ),
-);
+export const instancesAnswer = z
+  .compile(
+    z.array(
+      z
+        .object({
+          Node: text,
+          Address: text,
+          ServiceID: text,
+          ServiceName: text,
+          ServiceAddress: text,
+          ServicePort: number,
+          ServicePorts: portsAnswer,
+          ServiceTags: list(text),
+        })
+        .transform((s) =>
+          instanceOf(s, {
+            ID: s.ServiceID,
+            Service: s.ServiceName,
+            Address: s.ServiceAddress,
+            Port: s.ServicePort,
+            Ports: s.ServicePorts,
+            Tags: s.ServiceTags,
+          }),
+        ),
+    ),
+  )
+  .transform(withoutClaims);
 
 const coordinate = z
   .object({

@@ -3,6 +3,7 @@ import { groupBy } from '../group-by.js';
 import { oncePer } from '../memo.js';
 import { visibleIn } from '../reading.js';
 import { atOnce, mapSteps, type Steps } from '../steps.js';
+import { isClaimId } from '../values/claims.js';
 import { addressOf, quorumOf } from '../values/index.js';
 import { lanRtt } from './coordinates.js';
 import {
@@ -57,7 +58,8 @@ function checksOfNode(
   checks: readonly ObservedCheck[],
 ): Pick<LiveNode, 'checks' | 'nodeChecks' | 'maintenance'> {
   const counts = { passing: 0, warning: 0, critical: 0 };
-  for (const { id, status } of checks) if (!isMaintenanceCheck(id)) counts[status] += 1;
+  for (const { id, serviceId, status } of checks)
+    if (!isMaintenanceCheck(id) && !isClaimId(serviceId)) counts[status] += 1;
   const own = checks.filter((check) => check.serviceId === '').map(toCheck);
   const maintenance = maintenanceOf(own);
   return {

@@ -77,6 +77,7 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'resolver-unreachable': 'warning',
   'node-maintenance': 'note',
   'service-maintenance': 'note',
+  'service-redeploying': 'note',
 };
 const ORDER: readonly ProblemSeverity[] = ['error', 'warning', 'note'];
 

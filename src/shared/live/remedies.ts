@@ -173,6 +173,7 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'services-truncated': () => [{ kind: 'page', page: 'consul-ui' }],
   'node-maintenance': endMaintenance,
   'service-maintenance': endMaintenance,
+  'service-redeploying': (problem) => [place(problem)],
   'port-open': () => [PLAN],
   'keyring-differs': suggestedOrPlan,
   'adoption-unfinished': suggestedOrPlan,

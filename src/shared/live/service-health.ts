@@ -57,7 +57,9 @@ export function tallyOf(healths: readonly Health[]): Tally {
 export const serviceTally = oncePer(({ instances, verdict }: LiveService): Tally => {
   const tally = tallyOf(instances.map(instanceHealth));
   if (verdict === undefined) return tally;
-  const maintenance = verdict.troubled.filter(({ standing }) => standing === 'maintenance').length;
+  const maintenance = verdict.troubled.filter(
+    ({ standing }) => standing === 'maintenance' || standing === 'redeploying',
+  ).length;
   return {
     ...tally,
     instances: verdict.instances,

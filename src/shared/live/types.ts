@@ -152,6 +152,7 @@ export type LiveProblemCode =
   | 'check-critical'
   | 'node-maintenance'
   | 'service-maintenance'
+  | 'service-redeploying'
   | 'host-unreachable'
   | 'docker-unavailable'
   // No longer reported, but part of the released JSON schema.

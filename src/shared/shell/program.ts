@@ -20,6 +20,12 @@ export const assignments = (values: ProgramValues): string =>
     .map(([name, value]) => assignment(name, value))
     .join('');
 
+function withHeader(source: string, header: string, functions: readonly string[]): string {
+  const end = source.indexOf('\n\n') + 1;
+  const written = `# Written by Raftyard.\n${header}`;
+  return [source.slice(0, end), written, ...functions, source.slice(end + 1)].join('\n');
+}
+
 /**
  * Returns a program as a host gets it: the opening comment of its file, a header with its values, the library and any further functions,
  * and the rest of its file.
@@ -31,7 +37,9 @@ export function programText(
   values: ProgramValues,
   functions: readonly string[] = [],
 ): string {
-  const end = source.indexOf('\n\n') + 1;
-  const header = `# Written by Raftyard.\n${SEARCH_PATH}\n${assignments(values)}`;
-  return [source.slice(0, end), header, LIBRARY, ...functions, source.slice(end + 1)].join('\n');
+  return withHeader(source, `${SEARCH_PATH}\n${assignments(values)}`, [LIBRARY, ...functions]);
 }
+
+/** Returns a program that users call. It gets neither a search path nor the library, so that it leaves their environment as it is. */
+export const userProgramText = (source: string, values: ProgramValues): string =>
+  withHeader(source, assignments(values), []);

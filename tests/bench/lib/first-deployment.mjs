@@ -22,7 +22,8 @@ async function measure(work) {
   return { wall: performance.now() - began, busy: busyMs() - busy };
 }
 
-async function deploy(hosts, image, withoutKeys) {
+/** Writes and plans the default cluster, less these keys. Returns a function that applies it, and the path of its journal. */
+export async function initCluster(hosts, image, withoutKeys = []) {
   const home = mkdtempSync(join(hosts.folder, 'home-'));
   const env = { ...process.env, RAFTYARD_HOME: home };
   const document = join(home, 'shop.raftyard');
@@ -48,8 +49,16 @@ async function deploy(hosts, image, withoutKeys) {
   const vault = ['--vault', join(home, 'vault.json'), '--vault-passphrase-file', passphrase];
   // The first plan loads the images of the registrar and the resolver on practice hosts.
   await run('plan', document, ...vault);
-  const times = await measure(() => run('apply', document, '--yes', ...vault));
-  printLongSteps(readFileSync(join(home, 'journal', `${written.id}.jsonl`), 'utf8'));
+  return {
+    apply: () => run('apply', document, '--yes', ...vault),
+    journal: join(home, 'journal', `${written.id}.jsonl`),
+  };
+}
+
+async function deploy(hosts, image, withoutKeys) {
+  const { apply, journal } = await initCluster(hosts, image, withoutKeys);
+  const times = await measure(apply);
+  printLongSteps(readFileSync(journal, 'utf8'));
   return times;
 }
 
@@ -65,25 +74,35 @@ function printLongSteps(journal) {
       console.log(`  ${s(ms)} s, until ${s(Date.parse(at) - Date.parse(steps[0].at))} s: ${step}`);
 }
 
-async function swarm(hosts) {
+const everywhere = (hosts, command) =>
+  Promise.all(hosts.list.map((host) => hosts.ssh(host, command, { shared: true })));
+
+export const openSwarmPorts = (hosts) =>
+  everywhere(hosts, `firewall-cmd -q ${SWARM_PORTS.map((port) => `--add-port=${port}`).join(' ')}`);
+
+export const leaveSwarm = (hosts) =>
+  everywhere(hosts, 'docker swarm leave --force; docker network rm docker_gwbridge; true');
+
+/** Makes every host a manager. */
+export async function joinSwarm(hosts) {
   const [first, ...others] = hosts.list;
-  const everywhere = (command) =>
-    Promise.all(hosts.list.map((host) => hosts.ssh(host, command, { shared: true })));
-  await everywhere(`firewall-cmd -q ${SWARM_PORTS.map((port) => `--add-port=${port}`).join(' ')}`);
+  const token = await hosts.ssh(
+    first,
+    `docker swarm init --advertise-addr ${first.address} >/dev/null && docker swarm join-token -q manager`,
+  );
+  for (const host of others)
+    await hosts.ssh(
+      host,
+      `docker swarm join --advertise-addr ${host.address} --token ${token.trim()} ${first.address}`,
+    );
+}
+
+async function swarm(hosts) {
+  await openSwarmPorts(hosts);
   try {
-    return await measure(async () => {
-      const token = await hosts.ssh(
-        first,
-        `docker swarm init --advertise-addr ${first.address} >/dev/null && docker swarm join-token -q manager`,
-      );
-      for (const host of others)
-        await hosts.ssh(
-          host,
-          `docker swarm join --advertise-addr ${host.address} --token ${token.trim()} ${first.address}`,
-        );
-    });
+    return await measure(() => joinSwarm(hosts));
   } finally {
-    await everywhere('docker swarm leave --force; docker network rm docker_gwbridge; true');
+    await leaveSwarm(hosts);
   }
 }
 

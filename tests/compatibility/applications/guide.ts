@@ -12,7 +12,7 @@ export function guideExamples(language: 'en' | 'zh' = 'en'): ReadonlyMap<string,
 }
 
 /** Returns the script of a page: that for redeploying a service, or that for rebooting the hosts. */
-export function guideScript(name: 'services' | 'restart', language: 'en' | 'zh' = 'en'): string {
+export function guideScript(name: 'containers' | 'restart', language: 'en' | 'zh' = 'en'): string {
   const page = readFileSync(`docs/guide/${language}/${name}.md`, 'utf8');
   const [, script] = /^```sh\n(#!\/bin\/sh\n.*?)^```/ms.exec(page) ?? [];
   if (script === undefined) throw new Error(`the guide has no script in ${name}.md`);

@@ -13,7 +13,6 @@ import { temporaryFolder } from '../../temporary.js';
 
 const SPRING = 'tests/compatibility/applications/spring';
 const TRAEFIK = 'traefik=3.7.1';
-export const COMPOSE = 'docker-compose=5.5.1';
 
 async function run(program: string, ...args: string[]): Promise<void> {
   await promisify(execFile)(program, args, { maxBuffer: 64e6 }).catch((error: NodeJS.ErrnoException) => {

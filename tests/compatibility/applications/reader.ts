@@ -7,12 +7,13 @@ import { parse, stringify } from 'yaml';
 import { execInHost } from '../../../src/main/range/exec.js';
 import type { LookupResult } from '../../../src/shared/live/lookup.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { COMPOSE } from '../../conda.js';
 import { afterEarlierTests } from '../../integration/steps.js';
 import { bareHosts, outer, raftyard, range, rangeDocument } from '../../integration/support.js';
 import { ClusterLife } from '../../story/cluster-life.js';
 import { IMAGE } from '../support.js';
 import { guideExample, guideExamples } from './guide.js';
-import { COMPOSE, conda, type ImageName, imageArchive } from './programs.js';
+import { conda, type ImageName, imageArchive } from './programs.js';
 
 const PROJECTS = '/root/guide';
 const PLUGIN = '/usr/local/lib/docker/cli-plugins/docker-compose';

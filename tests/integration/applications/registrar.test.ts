@@ -27,7 +27,6 @@ import type { Topology } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';
 import { remoteEngines } from '../compose.js';
 import { Computer } from '../computer.js';
-import { redeploy, underRequests } from '../redeploy.js';
 import { secretsIn } from '../secrets.js';
 import { ALL, changesLeft, kinds } from '../secured.js';
 import { afterEarlierTests, more } from '../steps.js';
@@ -67,20 +66,6 @@ services:
     ports: ["80"]
     labels:
       SERVICE_NAME: web
-`;
-
-/** A server that answers with its version. It needs a second to start, and closes its port as soon as it is stopped. */
-const cart = (version: string): string => `version: "2.4"
-services:
-  cart:
-    image: ${CONSUL}
-    entrypoint: [sh, -c, "sleep 1; echo ${version} > /tmp/index.html; exec httpd -f -p 80 -h /tmp"]
-    init: true
-    network_mode: bridge
-    ports: ["8087:80"]
-    labels:
-      SERVICE_NAME: cart
-      SERVICE_CHECK_HTTP: /
 `;
 
 let three: Topology;
@@ -165,7 +150,7 @@ const said = ({ issues }: Plan, wanted: string): string[] =>
 const remains = (host: string): Promise<string> =>
   on(
     host,
-    'docker ps -aq -f label=raftyard.registrar; ls -d /opt/consul/.raftyard/registrar 2>/dev/null; find /etc/systemd/system -name "raftyard-drain-*"',
+    'docker ps -aq -f label=raftyard.registrar; ls -d /opt/consul/.raftyard/registrar /opt/consul/redeploy 2>/dev/null; find /etc/systemd/system -name "raftyard-drain-*"',
   );
 
 beforeAll(async () => {
@@ -281,7 +266,6 @@ describe('a container that redirects its check to a loopback service of its host
 
 describe('the command line', () => {
   const computer = new Computer();
-  const hosts = { node1: 'docker01', node2: 'docker02' };
   const lookup = (...args: string[]) => computer.unlocked('lookup', computer.file, ...args);
 
   beforeAll(async () => {
@@ -311,35 +295,6 @@ describe('the command line', () => {
     );
     await Promise.all([on('docker02', 'docker rm -f ports'), on('docker01', 'docker rm -f closed')]);
   }, 120_000);
-
-  more.it(
-    'redeploys host by host with the guide’s script, and loses no request',
-    async () => {
-      const project = join(computer.folder, 'cart');
-      const compose = (...argv: string[]) =>
-        Promise.all(Object.values(hosts).map((host) => engines.compose(host, project, ...argv)));
-      mkdirSync(project);
-      writeFileSync(join(project, 'docker-compose.yml'), cart('old'));
-      await compose('up', '-d');
-      expect((await lookup('cart', '--min-healthy', '2')).code).toBe(0);
-      writeFileSync(join(project, 'docker-compose.yml'), cart('new'));
-      const outcomes = await underRequests(three, 'cart.service.consul', 8087, () =>
-        redeploy(computer, engines, 'cart', hosts),
-      );
-      expect(new Set(outcomes)).toEqual(new Set(['old', 'new']));
-      expect(outcomes.length).toBeGreaterThan(50);
-      expect(outcomes.at(-1)).toBe('new');
-      expect(await curl('docker01', secrets.value(MANAGEMENT_TOKEN), '/v1/acl/tokens')).not.toContain(
-        'maintenance of',
-      );
-      await Promise.all(
-        Object.values(hosts).map((host) =>
-          on(host, 'docker rm -f $(docker ps -q -f label=SERVICE_NAME=cart)'),
-        ),
-      );
-    },
-    300_000,
-  );
 });
 
 describe('a registrar', () => {

@@ -54,7 +54,7 @@ it.each(PAGES)('%s has the same sections and pictures in both languages', (page)
 it('has the examples that the compatibility stories run in both languages', () => {
   expect(guideExamples('en').size).toBeGreaterThan(10);
   expect(guideExamples('zh')).toEqual(guideExamples('en'));
-  for (const page of ['services', 'restart'] as const)
+  for (const page of ['containers', 'restart'] as const)
     expect(guideScript(page, 'zh')).toBe(guideScript(page));
 });
 

@@ -1,7 +1,7 @@
 /** The one verdict on names, in `status`, the app and a watcher. */
 import { describe, expect, it } from 'vitest';
 import { healthCheckId } from '../../../src/shared/capabilities/registrar/labels/ownership.js';
-import type { Evidence } from '../../../src/shared/live/evidence.js';
+import { type Evidence, PENDING } from '../../../src/shared/live/evidence.js';
 import {
   Alerts,
   judgedServices,
@@ -13,8 +13,9 @@ import { foldedByName } from '../../../src/shared/live/names/fold.js';
 import { NameMemory } from '../../../src/shared/live/names/memory.js';
 import { gapsOver } from '../../../src/shared/live/rules/index.js';
 import { goneNote } from '../../../src/shared/live/rules/names.js';
-import { complete } from '../../../src/shared/reading.js';
+import { complete, visibleIn } from '../../../src/shared/reading.js';
 import { english, msg } from '../../../src/shared/text/index.js';
+import { claimId } from '../../../src/shared/values/claims.js';
 import type { Mute } from '../../../src/shared/values/mutes.js';
 import {
   failed,
@@ -293,4 +294,47 @@ it.each([
   expect(states.map((seen, second) => memory.next(seen, second * 1000).returns.length)).toEqual([
     0, 0, 0, 1, 0,
   ]);
+});
+
+describe('a redeploy', () => {
+  const codes = (phase: string, ...all: readonly Instance[]): string[] => {
+    const evidence = cluster(...all);
+    const claim: ObservedCheck = {
+      ...{ node: 'node2', id: 'claim', name: 'claim', status: 'passing', output: phase },
+      ...{ service: 'DB', serviceId: claimId('0'.repeat(16), 0) },
+    };
+    const checks = complete([...(visibleIn(evidence.datacenters[0]?.checks ?? PENDING) ?? []), claim]);
+    const { problems } = liveStateOf(withReadings(evidence, { checks }));
+    return problems.flatMap(({ code, service }) => (service === undefined ? [] : code)).sort();
+  };
+
+  it.each<[string, string, Instance[], string[]]>([
+    ['is a note after the withdrawal', 'turn', [['passes']], ['service-redeploying']],
+    ['excuses the instance that is starting', 'turn', [['passes'], ['fails']], ['service-redeploying']],
+    [
+      'excuses no other host',
+      'turn',
+      [['fails'], ['passes']],
+      ['check-critical', 'name-degraded', 'service-redeploying'],
+    ],
+    [
+      'excuses nothing while it waits',
+      'waiting',
+      [['passes'], ['fails']],
+      ['check-critical', 'name-degraded', 'service-redeploying'],
+    ],
+    [
+      'excuses nothing once it has failed',
+      'failed',
+      [['passes'], ['fails']],
+      ['check-critical', 'name-degraded'],
+    ],
+    ['is void on a failed node', 'turn', [['passes'], ['node-failed']], ['name-degraded']],
+    [
+      'hides no name that is down',
+      'turn',
+      [['paused'], ['fails']],
+      ['check-critical', 'name-down', 'service-maintenance', 'service-redeploying'],
+    ],
+  ])('%s', (_title, phase, all, expected) => expect(codes(phase, ...all)).toEqual(expected));
 });

@@ -28,7 +28,9 @@ it('is one program without packages, messages or paths, whose bytes do not depen
   const { path, text, sources } = await bundle();
   expect(sources.filter((id) => id.endsWith('/mapping.ts'))).toHaveLength(1);
   expect(sources.filter((id) => /node_modules|shared\/text|package\.json/.test(id))).toEqual([]);
-  expect(text).not.toMatch(/require\("(?!node:)|src\/|\.listen\(/);
+  expect(text).not.toMatch(/require\("(?!node:)|src\//);
+  // It opens no port: its only listener is the Unix socket for `redeploy`.
+  expect(text.match(/\.listen\(.*?\)/gs)).toEqual(['.listen({ path })']);
   const commented = await bundle({
     name: 'comments',
     enforce: 'pre',

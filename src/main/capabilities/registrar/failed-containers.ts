@@ -1,10 +1,11 @@
 /** Finds a host's labeled containers that crashed or cannot be registered. */
 import type Docker from 'dockerode';
 import { REGISTRAR_LABEL } from '../../../shared/capabilities/registrar/desired/paths.js';
+import { asRunning } from '../../../shared/capabilities/registrar/labels/as-running.js';
 import { readSettings } from '../../../shared/capabilities/registrar/labels/labels.js';
 import { mapContainers } from '../../../shared/capabilities/registrar/labels/mapping.js';
 import { reasonMessage, reasonSeverity } from '../../../shared/capabilities/registrar/labels/messages.js';
-import type { InspectedContainer, Reason } from '../../../shared/capabilities/registrar/labels/types.js';
+import type { Reason } from '../../../shared/capabilities/registrar/labels/types.js';
 import type { ContainerCrash } from '../../../shared/capabilities/registrar/live/containers.js';
 import { OWN_LABELS } from '../../../shared/desired/own-containers.js';
 import { nameTags } from '../../../shared/live/names/verdict.js';
@@ -34,18 +35,6 @@ export const containersPulse = (topology: Topology, listed: readonly Docker.Cont
     .filter((one) => one.Labels?.[REGISTRAR_LABEL] === topology.id || mayBeService(topology, one))
     .map(({ Id, State }) => `${Id} ${State}`)
     .join();
-
-/** Returns a container with the ports that it had while it ran, on which the names of its services depend. */
-function asRunning(container: InspectedContainer, publishesAll: boolean | undefined): InspectedContainer {
-  const ports = Object.keys({
-    ...container.HostConfig?.PortBindings,
-    ...(publishesAll && container.Config?.ExposedPorts),
-  });
-  const Ports = Object.fromEntries(
-    ports.map((port) => [port, [{ HostPort: String(Number.parseInt(port, 10)) }]]),
-  );
-  return { ...container, State: { Running: true }, NetworkSettings: { Ports } };
-}
 
 const preventsRegistration = (reason: Reason): boolean =>
   reasonSeverity(reason) === 'error' && reason.code !== 'removal-refused';
@@ -94,9 +83,7 @@ export async function failedContainers(
           : msg`${subject} cannot be registered. ${reasonMessage(reason)}`;
       return [{ name, kind: 'unregistered', message, services: written, instances: [] }];
     }
-    const own = mapContainers([asRunning(container, run.HostConfig.PublishAllPorts)], options).flatMap(
-      ({ services }) => services,
-    );
+    const own = mapContainers([asRunning(container)], options).flatMap(({ services }) => services);
     const hasStarted = run.State.Status === 'running' && uptimeMs(run, status) >= STARTED_MS;
     // A successor may have taken over its IDs.
     const served = mappings.flatMap((one) =>

@@ -1,23 +1,30 @@
 /** The registrar in preflight, apply, status and restore. */
 
-import { drainUnit, registrarFiles } from '../../../shared/capabilities/registrar/desired/paths.js';
+import {
+  drainUnit,
+  redeployPath,
+  registrarFiles,
+} from '../../../shared/capabilities/registrar/desired/paths.js';
 import type { MainPart } from '../contract.js';
 import { containersPulse, failedContainers } from './failed-containers.js';
 import { registrarProblems } from './health.js';
 import { missingContainers } from './lookup.js';
-import { registrarFacts } from './preflight.js';
+import { REDEPLOY_SCRIPT, registrarFacts } from './preflight.js';
 import { removeRegistrar, runRegistrar } from './steps.js';
 import { withdrawRestored } from './withdraw.js';
 
 export const registrarMain = {
   inspectedFiles: (clusterId, workdir) => {
     const { path, link } = drainUnit(clusterId);
-    return [...registrarFiles(workdir), path, link];
+    return [...registrarFiles(workdir), redeployPath(workdir), path, link];
   },
-  preflightScript: null,
+  preflightScript: REDEPLOY_SCRIPT,
   hostFacts: registrarFacts,
   aclFacts: null,
-  filesToMove: null,
+  filesToMove: (_clusterId, workdir, { registrar }) =>
+    registrar?.redeploy === undefined
+      ? []
+      : [{ path: redeployPath(workdir), ours: registrar.redeploy === 'ours' }],
   factsAfterMove: null,
   steps: {
     'registrar-run': runRegistrar,

@@ -65,6 +65,10 @@ export function listed(
   registrar: RegistrarStatus | 'off' | undefined,
 ): ListedContainer {
   const { id, name, image, state, remarks = [], own, project, crash, ignoredVariables = [] } = mapped;
+  const reasons = [
+    ...mapped.reasons,
+    ...(typeof registrar === 'object' ? (registrar.containers[id] ?? []) : []),
+  ];
   const services = mapped.services.map(
     ({ ID, Name, Address, Port, Tags }: ServiceDefinition): ContainerService => ({
       id: ID,
@@ -73,12 +77,9 @@ export function listed(
       port: Port,
       tags: Tags,
       ...healthOf(id, ID, agent),
+      ...(reasons.some((one) => one.code === 'redeploying' && one.id === ID) && { redeploying: true }),
     }),
   );
-  const reasons = [
-    ...mapped.reasons,
-    ...(typeof registrar === 'object' ? (registrar.containers[id] ?? []) : []),
-  ];
   const sentences = [
     ...(crash === undefined
       ? []

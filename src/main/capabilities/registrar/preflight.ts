@@ -11,13 +11,14 @@ import {
   registrarImage,
 } from '../../../shared/capabilities/registrar/desired/image.js';
 import { drainUnit, registrarName } from '../../../shared/capabilities/registrar/desired/paths.js';
+import { REDEPLOY_MARK, redeployFile } from '../../../shared/capabilities/registrar/desired/redeploy.js';
 import { ignoredVariables } from '../../../shared/capabilities/registrar/labels/variables.js';
 import { desiredImage } from '../../../shared/desired/image.js';
 import { CONFIG_LABEL } from '../../../shared/desired/labels.js';
 import type { DesiredNode } from '../../../shared/desired/types.js';
 import { sha256Hex } from '../../../shared/digest.js';
 import type { RegistrarFacts } from '../../../shared/plan/capability-data/registrar.js';
-import { digestAt } from '../../../shared/plan/host/files.js';
+import { digestAt, fileAt } from '../../../shared/plan/host/files.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { gapFrom } from '../../consul/reading.js';
 import { companionFacts, companionImageFacts } from '../../engine/preflight/companion.js';
@@ -64,6 +65,22 @@ const needsUnit = ({ facts }: InspectedHost, node: DesiredNode): boolean =>
   (digestAt(facts, drainUnit(node.clusterId).link) === undefined ||
     drainFiles(node).some(({ path, content }) => digestAt(facts, path) !== sha256Hex(content)));
 
+export const REDEPLOY_SCRIPT = `if [ -f "$workdir/redeploy" ] && grep -qs '${REDEPLOY_MARK}' "$workdir/redeploy"; then echo redeploy=ours
+elif [ -e "$workdir/redeploy" ] || [ -L "$workdir/redeploy" ]; then echo redeploy=foreign
+fi`;
+
+function redeployOwner({ output }: InspectedHost): Pick<RegistrarFacts, 'redeploy'> {
+  const [found] = output.get('redeploy') ?? [];
+  return found === undefined ? {} : { redeploy: found === 'ours' ? 'ours' : 'foreign' };
+}
+
+function needsRedeploy(host: InspectedHost, node: DesiredNode): boolean {
+  const { path, mode, content } = redeployFile(node);
+  const found = fileAt(host.facts, path);
+  const isCurrent = found?.sha256 === sha256Hex(content) && (found.mode & 0o777) === mode;
+  return !isCurrent && redeployOwner(host).redeploy !== 'foreign';
+}
+
 /** Returns which former default image a host uses, and why; undefined if it uses none. @throws Docker's errors */
 async function formerImageOf(
   { docker }: Engine,
@@ -89,9 +106,9 @@ export async function registrarFacts(host: InspectedHost): Promise<{ readonly re
   const { engine, topology, node } = host;
   if (engine === undefined) return {};
   const current = registrarImage(topology);
-  const found = await containerOf(engine, topology.id);
+  const found = { ...(await containerOf(engine, topology.id)), ...redeployOwner(host) };
   if (current === undefined || node === undefined)
-    return found.container === undefined ? {} : { registrar: found };
+    return found.container === undefined && found.redeploy !== 'ours' ? {} : { registrar: found };
   const former = await formerImageOf(engine, host, current);
   const wanted = former === undefined ? current : { ...current, image: former.formerReference };
   const program = sha256Hex(readRegistrarProgram());
@@ -113,6 +130,7 @@ export async function registrarFacts(host: InspectedHost): Promise<{ readonly re
       ...running,
       ...former,
       ...(needsUnit(host, node) && { needsUnit: true }),
+      ...(needsRedeploy(host, node) && { needsRedeploy: true }),
       program,
     },
   };

@@ -9,6 +9,7 @@ import {
   type ObservedMember,
 } from '../../../shared/live/index.js';
 import type { SnapshotRecord } from '../../../shared/snapshots/index.js';
+import { isClaimId } from '../../../shared/values/claims.js';
 import { RPC_PORT } from '../../../shared/values/index.js';
 import type { ConsulApi, HealthCheck, Member, ServiceInstance } from '../../consul/client.js';
 import { isTrialId } from '../../consul/trial.js';
@@ -37,7 +38,7 @@ const STATES: ReadonlySet<string> = new Set(['passing', 'warning', 'critical']);
 export function toCheck(check: HealthCheck): ObservedCheck {
   const status = STATES.has(check.status) ? (check.status as CheckStatus) : 'critical';
   const { node, check: id, name, serviceId, service } = check;
-  const output = isMaintenanceCheck(id) ? check.notes : shownOutput(check);
+  const output = isMaintenanceCheck(id) || isClaimId(serviceId) ? check.notes : shownOutput(check);
   return { node, id, name, status, output: output.slice(0, MAX_OUTPUT), serviceId, service };
 }
 

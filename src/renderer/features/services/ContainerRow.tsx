@@ -30,6 +30,7 @@ const STATUS: Readonly<Record<ShownStatus, readonly [Tone, Message]>> = {
   warning: ['warn', msg`Warning`],
   critical: ['bad', msg`Critical`],
   maintenance: ['muted', msg`In maintenance`],
+  redeploying: ['muted', msg`Redeploying`],
   unregistered: ['warn', msg`Not registered`],
   unknown: ['muted', msg`Unknown`],
 };

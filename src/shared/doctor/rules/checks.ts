@@ -147,6 +147,10 @@ const EXCUSED: Readonly<Partial<Record<Standing, Verdict>>> = {
     code: 'instance-idle',
     message: (what, nodes) => msg`${what} on ${nodes} fails its check during a maintenance`,
   },
+  redeploying: {
+    code: 'instance-idle',
+    message: (what, nodes) => msg`${what} on ${nodes} is being redeployed, and does not pass its check yet`,
+  },
   waiting: {
     code: 'instance-idle',
     message: (what, nodes) =>

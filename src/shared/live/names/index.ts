@@ -7,11 +7,12 @@ import { answers, type DatacenterEvidence, type Evidence, lastKnown, PENDING } f
 import { instanceKey } from '../lookup.js';
 import { leaderIn } from '../merge.js';
 import type { ObservedCheck } from '../observations.js';
+import { redeploysIn } from '../redeploys.js';
 import { checksOf } from '../sight.js';
 import { crashedInstances, type NodeContainers, withAbsent } from './crashes.js';
 import { serviceKey } from './key.js';
 import type { AbsentInstance, JudgedInstance, NameVerdict } from './types.js';
-import { type Candidate, candidateOf, judgeService } from './verdict.js';
+import { type Candidate, candidateOf, duringRedeploys, judgeService } from './verdict.js';
 
 export function containersIn({ survey }: Evidence, { planned }: DatacenterEvidence): NodeContainers[] {
   const nodes = new Map(planned?.map(({ host, name }) => [host, name]));
@@ -72,7 +73,9 @@ export function troubledIn(evidence: Evidence, seen: DatacenterEvidence): Readin
       const present = spellings.flatMap(({ instances }) =>
         instances.map((one) => candidateOf(one, onlyPassing)),
       );
-      return service === undefined ? [] : { datacenter, service, instances: withAbsent(present, missing) };
+      if (service === undefined) return [];
+      const instances = duringRedeploys(withAbsent(present, missing), service, redeploysIn(seen));
+      return { datacenter, service, instances };
     }),
   );
 }

@@ -28,6 +28,8 @@ export const goneText = (name: Named, several: boolean): Message =>
 export function verdictText(verdict: NameVerdict, several: boolean): Message {
   const { state, instances, inDns, troubled } = verdict;
   const subject = subjectOf(verdict, several);
+  if (state === 'excused' && troubled.some(({ standing }) => standing === 'redeploying'))
+    return msg`${subject} is being redeployed`;
   if (state === 'excused')
     return troubled.some(({ standing }) => standing === 'waiting')
       ? msg`${subject} is waiting for the first result of a check, like a job that has not run`

@@ -2,9 +2,17 @@
 
 /**
  * `waiting`: it has no port, and its check has no output yet. `crashed`: its container crashed, or did not start. `reaped`: a watcher saw
- * it fail and then leave the catalog.
+ * it fail and then leave the catalog. `redeploying`: it fails during its host's turn of a redeploy, while another instance answers.
  */
-export type Standing = 'passing' | 'warning' | 'failing' | 'crashed' | 'reaped' | 'maintenance' | 'waiting';
+export type Standing =
+  | 'passing'
+  | 'warning'
+  | 'failing'
+  | 'crashed'
+  | 'reaped'
+  | 'maintenance'
+  | 'waiting'
+  | 'redeploying';
 
 export interface JudgedInstance {
   readonly node: string;
@@ -20,7 +28,7 @@ export interface JudgedInstance {
 export interface NameVerdict {
   readonly datacenter: string;
   readonly service: string;
-  /** `excused`: the instances that do not pass are in maintenance or waiting. */
+  /** `excused`: the instances that do not pass are in maintenance, waiting or being redeployed. */
   readonly state: 'down' | 'degraded' | 'excused';
   /** The tags that it is about; empty if it is about the service itself. */
   readonly tags: readonly string[];

@@ -3,6 +3,7 @@ import { isNameMuted, type Mute } from '../../values/mutes.js';
 import { isResolvableLabel } from '../lookup-name.js';
 import { maintenanceOf } from '../maintenance.js';
 import { looksUnstarted } from '../new-checks.js';
+import type { Redeploy } from '../redeploys.js';
 import { decidingChecks } from '../service-health.js';
 import type { LiveServiceInstance } from '../types.js';
 import type { JudgedInstance, NameVerdict, Standing } from './types.js';
@@ -45,8 +46,24 @@ export const candidateOf = (instance: LiveServiceInstance, onlyPassing: boolean)
 type Standings = Pick<Candidate, 'standing'>;
 
 const isInDns = ({ standing }: Standings): boolean => standing === 'passing' || standing === 'warning';
-const isExcused = ({ standing }: Standings): boolean => standing === 'maintenance' || standing === 'waiting';
+const isExcused = ({ standing }: Standings): boolean =>
+  ['maintenance', 'waiting', 'redeploying'].includes(standing);
 const isAtFault = (one: Standings): boolean => one.standing !== 'passing' && !isExcused(one);
+
+/** Excuses the instances that are starting in a redeploy. A name without any other instance stays down. */
+export function duringRedeploys(
+  instances: readonly Candidate[],
+  service: string,
+  redeploys: readonly Redeploy[],
+): readonly Candidate[] {
+  const nodes = redeploys.flatMap((one) =>
+    one.phase === 'turn' && one.service.toLowerCase() === service.toLowerCase() ? one.node : [],
+  );
+  if (nodes.length === 0 || !instances.some(isInDns)) return instances;
+  return instances.map((one) =>
+    one.standing === 'failing' && nodes.includes(one.node) ? { ...one, standing: 'redeploying' } : one,
+  );
+}
 
 export interface JudgedName {
   /** Absent for the service's own name. */

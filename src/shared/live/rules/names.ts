@@ -15,7 +15,7 @@ function problemsOf(verdict: NameVerdict, seen: DatacenterEvidence, several: boo
   const place = { datacenter, service };
   const message = verdictText(verdict, several);
   if (muted) return [];
-  // Maintenance has its own notes.
+  // Maintenance and redeploys have their own notes.
   if (state === 'excused')
     return troubled.some(({ standing }) => standing === 'waiting')
       ? [problem('name-waiting', place, message)]

@@ -9,6 +9,7 @@ import { isMaintenanceCheck, maintenanceOf } from '../maintenance.js';
 import { isAccepted } from '../names/index.js';
 import type { ObservedCheck } from '../observations.js';
 import { problem } from '../problems.js';
+import { redeploysIn } from '../redeploys.js';
 import { checksOf, instancesOf } from '../sight.js';
 import type { UnsyncedCheck } from '../survey.js';
 import type { LiveProblem } from '../types.js';
@@ -72,7 +73,16 @@ export const SERVICE_RULES = [
     over: eachDatacenter,
     needs: ({ seen, current }) => ({ checks: current(checksOf(seen)) }),
     acceptsPartial: true,
-    check: ({ checks }, { live, place }, { evidence }) => [
+    check: ({ checks }, { seen, live, place }, { evidence }) => [
+      ...redeploysIn(seen).map(({ node, service, phase }) =>
+        problem(
+          'service-redeploying',
+          { ...place, node, service },
+          phase === 'turn'
+            ? msg`${node} is redeploying ${service}`
+            : msg`${node} is waiting for its turn to redeploy ${service}`,
+        ),
+      ),
       ...live.nodes.map(
         ({ name, maintenance }) =>
           maintenance !== undefined &&

@@ -19,6 +19,10 @@ export interface RegistrarFacts extends CompanionImageFacts {
   readonly program?: string;
   /** Set if the host has systemd, and the unit that this Raftyard installs is missing, disabled or different. */
   readonly needsUnit?: true;
+  /** Whose file the host has at the path of `redeploy`; absent if it has none. */
+  readonly redeploy?: 'ours' | 'foreign';
+  /** Set if the host should have `redeploy`, and it is missing or different. */
+  readonly needsRedeploy?: true;
   /** The host's running containers; absent if the registrar already runs as the document says. */
   readonly running?: readonly {
     readonly id: string;
@@ -73,6 +77,7 @@ export const REGISTRATION_CODES = [
 
 export type RegistrarIssueCode =
   | (typeof REGISTRATION_CODES)[number]
+  | 'redeploy-taken'
   | 'registrar-image'
   | 'registrar-image-old'
   | 'registrar-socket'

@@ -323,3 +323,34 @@ it.each<[RegistrarFacts, string]>([
   expect(plan.issues.map(({ message }) => english(message))).toContainEqual(expect.stringContaining(text));
   expect(plan.id).toBe(planApply(on, running(on)).id);
 });
+
+describe('the program redeploy', () => {
+  const path = '/opt/consul/redeploy';
+  const present = (redeploy: 'ours' | 'foreign'): Facts =>
+    changed(STARTED, ({ registrar, workdir }) => ({
+      registrar: { ...registrar, redeploy },
+      workdir: { ...workdir, files: [...workdir.files, { path, mode: 0o755, sha256: 'found' }] },
+    }));
+  const removed = (plan: Plan) =>
+    plan.steps.filter(({ action }) => action.kind === 'file-remove' && action.path === path);
+
+  it('is written without restarting the registrar', () => {
+    const plan = planApply(
+      on,
+      onSecond((registrar) => ({ ...registrar, needsRedeploy: true })),
+    );
+    expect(changes(plan)).toMatchObject([{ host: 'docker02', action: { kind: 'file', path, mode: 0o755 } }]);
+  });
+
+  it('is removed with the registrar', () => {
+    expect(removed(planApply(threeServers(), present('ours')))).toHaveLength(3);
+    expect(removed(planDestroy(on, present('ours')))).toHaveLength(3);
+  });
+
+  it('leaves a user’s file of that name, and blocks nothing', () => {
+    const plan = planApply(on, present('foreign'));
+    expect([changeCount(plan), blockingIssues(plan)]).toEqual([0, []]);
+    expect(plan.issues.filter(({ code }) => code === 'redeploy-taken')).toHaveLength(3);
+    expect(removed(planDestroy(on, present('foreign')))).toEqual([]);
+  });
+});

@@ -32,6 +32,7 @@ export interface ContainersOptions extends VaultOptions {
 const STATUS: Readonly<Record<string, Message>> = {
   none: NO_CHECK,
   maintenance: msg`in maintenance`,
+  redeploying: msg`redeploying`,
   unregistered: msg`not registered`,
   unknown: msg`unknown`,
 };

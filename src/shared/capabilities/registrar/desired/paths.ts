@@ -29,6 +29,8 @@ export function registrarPaths(workdir: string) {
   };
 }
 
+export const redeployPath = (workdir: string): string => `${workdir}/redeploy`;
+
 /** Returns the files that preflight reads. The status file is not among them: it changes all the time. */
 export function registrarFiles(workdir: string): readonly string[] {
   const { program, settings, proven, drain } = registrarPaths(workdir);

@@ -16,6 +16,7 @@ import { registrarContainer, settingsTemplate } from '../desired/container.js';
 import { drainFiles, enableDrain } from '../desired/drain.js';
 import { registrarImage } from '../desired/image.js';
 import { drainUnit, REGISTRAR_LABEL, registrarPaths } from '../desired/paths.js';
+import { REDEPLOY_MARK, redeployFile } from '../desired/redeploy.js';
 
 const programDigest = oncePer(({ registrarProgram }: ExportInput) => sha256Hex(registrarProgram));
 
@@ -28,6 +29,7 @@ export function registrarSetup(input: ExportInput, node: DesiredNode): SetupPart
   const container = registrarContainer(node, { image: wanted.image, program, template });
   const [name, status, file] = [quote(container.name), quote(paths.status), baseName(paths.program)];
   const isCurrent = `[ -n "$(docker ps -q -f status=running -f label=${CONFIG_LABEL}=${container.labels[CONFIG_LABEL]})" ]`;
+  const redeploy = redeployFile(node);
   return {
     tokens: [registrarToken(node.node)],
     files: [{ path: file, mode: 0o644, content: input.registrarProgram }],
@@ -52,6 +54,11 @@ export function registrarSetup(input: ExportInput, node: DesiredNode): SetupPart
       `  say changed: ${name}`,
       'fi',
       `within 90 registrar_works || fail 'The registrar does not work. See: docker logs' ${name}`,
+      `if [ ! -e ${quote(redeploy.path)} ] || grep -qs ${quote(REDEPLOY_MARK)} ${quote(redeploy.path)}; then`,
+      putFile(redeploy),
+      'else',
+      `  say ${quote(`${redeploy.path} was not created by Raftyard, and stays as it is.`)}`,
+      'fi',
       `if ${HAS_SYSTEMD}; then`,
       ...drainFiles(node).map(putFile),
       ...enableDrain(drainUnit(node.clusterId).name).map(commandLine),

@@ -18,7 +18,7 @@ const textOf = (value: unknown): string => (typeof value === 'string' ? value.sl
 function reasonsOf(value: unknown): RuntimeReason[] {
   const { code, id, detail } = fieldsOf(value);
   if (code === 'stopping') return [{ code }];
-  if (code === 'id-taken') return [{ code, id: textOf(id) }];
+  if (code === 'id-taken' || code === 'redeploying') return [{ code, id: textOf(id) }];
   if (code === 'unreadable') return [{ code, detail: textOf(detail) }];
   if (code === 'refused' || code === 'removal-refused')
     return [{ code, id: textOf(id), detail: textOf(detail) }];

@@ -1,4 +1,5 @@
 /** Maps the containers of a host to Consul services. The registrar and `raftyard containers` both use this function. */
+import { isClaimId } from '../../../values/claims.js';
 import { checkProblem, checkType, serviceChecks } from './checks.js';
 import { type PortSettings, readSettings, type Setting, settingsOfPort } from './labels.js';
 import { byteLength, serviceMeta } from './meta.js';
@@ -35,9 +36,10 @@ export const MAX_SERVICE_BYTES = 128 * 1024;
 export const MAX_SERVICES = 100;
 
 const VALID_NAME = /^[A-Za-z0-9][\w.-]{0,254}$/;
-const DNS_NAME = /^[\w-]{1,63}$/;
 /** An ID is part of the path of a URL, which the agent normalizes: one with slashes might never be deregistered. */
 const VALID_ID = /^\w[\w.:@+=-]{0,254}$/;
+
+export const isDnsName = (text: string): boolean => /^[\w-]{1,63}$/.test(text);
 
 const HEALTH: readonly DockerHealth[] = ['starting', 'healthy', 'unhealthy'];
 
@@ -70,7 +72,7 @@ function idOf(subject: Subject, { port, settings }: Candidate, options: MappingO
   if (written === undefined)
     return `${options.node}:${subject.name}:${port.number}${port.protocol === 'tcp' ? '' : `:${port.protocol}`}`;
   if (isReserved(written.value)) return { code: 'reserved', key: written.key };
-  return VALID_ID.test(written.value)
+  return VALID_ID.test(written.value) && !isClaimId(written.value)
     ? written.value
     : { code: 'invalid-value', key: written.key, expected: 'id' };
 }
@@ -126,7 +128,7 @@ function mapPort(
     Checks: serviceChecks(id, settings, target, subject.health, options),
   };
   if (byteLength(JSON.stringify(service)) > MAX_SERVICE_BYTES) return { reasons: [{ code: 'too-large' }] };
-  const dns: Reason[] = DNS_NAME.test(name) ? [] : [{ code: 'name-not-dns', name }];
+  const dns: Reason[] = isDnsName(name) ? [] : [{ code: 'name-not-dns', name }];
   return { service, reasons: [...dns, ...tags.reasons, ...reasons, ...routed.reasons] };
 }
 

@@ -22,6 +22,7 @@ const SEVERITY: Readonly<Record<Reason['code'], ReasonSeverity>> = {
   'not-running': 'info',
   paused: 'info',
   stopping: 'info',
+  redeploying: 'info',
   ignored: 'info',
   'one-off': 'info',
   'swarm-not-labelled': 'info',
@@ -74,6 +75,8 @@ export function reasonMessage(reason: Reason): Message {
       return msg`It is paused.`;
     case 'stopping':
       return msg`It received its stop signal.`;
+    case 'redeploying':
+      return msg`A redeploy of ${reason.id} is in progress.`;
     case 'ignored':
       return msg`${reason.key} is set.`;
     case 'one-off':

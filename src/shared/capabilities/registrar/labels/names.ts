@@ -1,4 +1,4 @@
-/** Guesses which containers a user has in mind when a service is missing. The registrar does not import this file. */
+/** Guesses which containers a user has in mind when a service is missing. */
 import { readSettings } from './labels.js';
 import { containerName } from './ports.js';
 import type { InspectedContainer } from './types.js';

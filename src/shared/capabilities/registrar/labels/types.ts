@@ -35,7 +35,11 @@ export interface InspectedContainer {
     readonly StopSignal?: string;
     readonly StopTimeout?: number | null;
   };
-  readonly HostConfig?: { readonly NetworkMode?: string | undefined; readonly PortBindings?: object | null };
+  readonly HostConfig?: {
+    readonly NetworkMode?: string | undefined;
+    readonly PortBindings?: object | null;
+    readonly PublishAllPorts?: boolean | undefined;
+  };
   readonly NetworkSettings?: {
     readonly Ports?: Readonly<Record<string, readonly PortBinding[] | null>> | null;
     readonly Networks?: Readonly<Record<string, { readonly Gateway?: string } | null>> | null;
@@ -156,7 +160,7 @@ export type Reason =
 /** Reasons that only the running registrar knows; they are in its status file. */
 export type RuntimeReason =
   | { readonly code: 'stopping' }
-  | { readonly code: 'id-taken'; readonly id: string }
+  | { readonly code: 'id-taken' | 'redeploying'; readonly id: string }
   | { readonly code: 'unreadable'; readonly detail: string }
   | { readonly code: 'refused' | 'removal-refused'; readonly id: string; readonly detail: string };
 

@@ -15,17 +15,20 @@ export interface ContainerService {
   readonly checkCount?: number;
   /** Present if it is `critical` only because it is in maintenance. */
   readonly maintenance?: true;
+  /** Present while its host has its turn of a redeploy of this service. */
+  readonly redeploying?: true;
   /** Who can reach it, as far as its host can tell; absent if nothing listens on its port. */
   readonly reach?: Reach;
   /** Its ports on the host that are not private. */
   readonly openPorts?: readonly number[];
 }
 
-export type ShownStatus = ContainerService['status'] | 'none' | 'maintenance';
+export type ShownStatus = ContainerService['status'] | 'none' | 'maintenance' | 'redeploying';
 
-/** Returns a service's status as it is shown: `none` instead of `passing` if it has no check, and `maintenance` instead of `critical`. */
-export function shownStatus({ status, checkCount, maintenance }: ContainerService): ShownStatus {
+/** Returns a service's status as it is shown: `none` instead of `passing` if it has no check, and why it is out of DNS on purpose. */
+export function shownStatus({ status, checkCount, maintenance, redeploying }: ContainerService): ShownStatus {
   if (maintenance) return 'maintenance';
+  if (redeploying) return 'redeploying';
   return status === 'passing' && checkCount === 0 ? 'none' : status;
 }
 

@@ -22,6 +22,7 @@ import { drainFiles, enableDrain } from '../desired/drain.js';
 import { FORMER_REGISTRAR_IMAGE, registrarImage } from '../desired/image.js';
 import { drainUnit, registrarPaths } from '../desired/paths.js';
 import { claims, imageIssues, oldImageIssues, registrarBlocker, socketIssue } from './issues.js';
+import { addRedeploy } from './redeploy.js';
 import { registrationIssues, removalIssues } from './registrations.js';
 import { addRegistrarRemoval, ownRegistrar } from './removal.js';
 
@@ -177,6 +178,7 @@ export function addRegistrars(
         for (const issue of removalIssues(facts)) builder.issue(issue);
     return;
   }
+  for (const { node, facts } of nodeWorkOf(draft)) addRedeploy(builder.lane(node), facts);
   const changes = nodeWorkOf(draft).flatMap((work) => {
     const blocker = registrarBlocker(work.node, work.facts);
     if (blocker !== undefined) builder.issue(blocker);

@@ -15,6 +15,7 @@ import {
   registrarName,
   registrarPaths,
 } from '../desired/paths.js';
+import { addRedeployRemoval } from './redeploy.js';
 
 /** Returns the registrar's container, if Raftyard created it for this cluster. */
 export const ownRegistrar = (
@@ -48,6 +49,8 @@ export function addRegistrarRemoval(
   const hasUnit = fileAt(facts, unit.path) !== undefined;
   if (container === undefined && !files && !hasUnit) return [];
   if (builder.stepsOn(node.host).some(({ action }) => action.kind === 'registrar-remove')) return [];
+  // First, because the next plan finds an interrupted removal by the registrar.
+  if (folder) addRedeployRemoval(lane, facts, needs);
   const name = registrarName(node.clusterId);
   const { root } = registrarPaths(node.workdir);
   const found = agent === 'stays' ? undefined : existingContainer(node, facts);

@@ -1,0 +1,45 @@
+/** Follows the containers that a redeploy's command starts, to give the exit code of one that Docker has already removed too. */
+import type { ContainerExit } from '../../shared/capabilities/registrar/labels/exits.js';
+import type { InspectedContainer } from '../../shared/capabilities/registrar/labels/types.js';
+import type { ContainerEvent, Engine } from '../engine.js';
+import type { Ended } from './release.js';
+
+export class StartedContainers {
+  readonly #started = new Map<string, { container: InspectedContainer; exit?: ContainerExit | undefined }>();
+  /** The engine repeats earlier events when the registrar connects again. */
+  readonly #since = Date.now();
+
+  constructor(private readonly engine: Pick<Engine, 'inspect'>) {}
+
+  has(id: string): boolean {
+    return this.#started.has(id);
+  }
+
+  get ended(): Ended[] {
+    return [...this.#started.values()].flatMap(({ container, exit }) =>
+      exit === undefined ? [] : { container, exit },
+    );
+  }
+
+  readonly onEvent = (event: ContainerEvent, exit: ContainerExit | undefined): void => {
+    const { ID, Attributes = {} } = event.Actor;
+    if ((event.timeNano ?? event.time * 1e9) / 1e6 < this.#since) return;
+    const known = this.#started.get(ID);
+    if (event.Action === 'die' && known !== undefined) known.exit = exit;
+    if (event.Action !== 'start' || known !== undefined) return;
+    // An event has the container's labels, but neither its variables nor its ports.
+    const container: InspectedContainer = {
+      Id: ID,
+      Name: `/${Attributes.name ?? ID}`,
+      Config: { Labels: Attributes },
+    };
+    const entry = { container };
+    this.#started.set(ID, entry);
+    this.engine.inspect(ID).then(
+      (inspected) => {
+        entry.container = inspected ?? container;
+      },
+      () => undefined,
+    );
+  };
+}

@@ -1,0 +1,55 @@
+/** This host's instances of the services that a redeploy names. Pure. */
+import { containerOfService, labelCheckId } from '../../shared/capabilities/registrar/labels/ownership.js';
+import { containerName } from '../../shared/capabilities/registrar/labels/ports.js';
+import type {
+  InspectedContainer,
+  ServiceDefinition,
+} from '../../shared/capabilities/registrar/labels/types.js';
+import type { AgentCheck, AgentState } from '../agent.js';
+
+/** An instance that the labels of a running container define. */
+export interface Instance {
+  /** Changes when its container is replaced or restarted. */
+  readonly key: string;
+  readonly container: { readonly id: string; readonly name: string };
+  readonly service: ServiceDefinition;
+}
+
+export const isSameName = (a: string, b: string): boolean => a.toLowerCase() === b.toLowerCase();
+
+export function instancesOf(
+  services: readonly ServiceDefinition[],
+  running: readonly InspectedContainer[],
+): Instance[] {
+  const containers = new Map(running.map((one) => [one.Id, one]));
+  return services.flatMap((service) => {
+    const found = containers.get(containerOfService(service.Meta) ?? '');
+    if (found === undefined) return [];
+    const key = `${service.ID} ${found.Id} ${found.State?.StartedAt}`;
+    return { key, container: { id: found.Id, name: containerName(found) }, service };
+  });
+}
+
+/** Returns whether a service of the agent or the catalog is this instance, and not its predecessor with the same ID. */
+export const isInstance = (
+  { service, container }: Instance,
+  { ID, Meta }: AgentState['services'][number],
+): boolean => ID === service.ID && containerOfService(Meta) === container.id;
+
+/** Returns an instance's own checks at the agent; undefined if it is not registered there. */
+export const checksAt = (agent: AgentState, instance: Instance): AgentCheck[] | undefined =>
+  agent.services.some((one) => isInstance(instance, one))
+    ? agent.checks.filter(({ ServiceID }) => ServiceID === instance.service.ID)
+    : undefined;
+
+export const isCritical = ({ Status }: AgentCheck): boolean => Status === 'critical';
+
+export const isPassing = ({ Status }: AgentCheck): boolean => Status === 'passing';
+
+/** Returns whether an instance may enter DNS at any moment, because it is not registered yet or its check has not run. */
+export function isUndecided(agent: AgentState, instance: Instance): boolean {
+  const critical = checksAt(agent, instance)?.filter(isCritical);
+  if (critical === undefined) return true;
+  const own = labelCheckId(instance.service.ID);
+  return critical.length > 0 && critical.every(({ CheckID, Output }) => CheckID === own && !Output);
+}

@@ -1,0 +1,86 @@
+/** Reads the host and the catalog for a redeploy, and repeats that until it can decide. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { registeredContainers } from '../../shared/capabilities/registrar/labels/ownership.js';
+import type { ContainerView } from '../containers.js';
+import { messageOf } from '../http.js';
+import { Mapper } from '../mapper.js';
+import type { Host } from './host.js';
+import { type Instance, instancesOf, isSameName } from './instances.js';
+import type { Survey } from './survey.js';
+
+const POLL_MS = 200;
+const INSPECTIONS_MS = 200;
+
+/** Ends a run with exit code 1. Each line is a sentence for the user. */
+export class Failure extends Error {
+  readonly lines: readonly string[];
+
+  constructor(...lines: string[]) {
+    super(lines.join(' '));
+    this.lines = lines;
+  }
+}
+
+export interface Reading {
+  readonly surveys: readonly Survey[];
+  readonly view: ContainerView;
+  /** Also those of other services. */
+  readonly instances: readonly Instance[];
+}
+
+export class Reader {
+  #mapper: Mapper | undefined;
+
+  constructor(
+    private readonly host: Host,
+    private readonly services: readonly string[],
+  ) {}
+
+  /** @throws an error that says which part does not answer */
+  async read(): Promise<Reading> {
+    const [settings, api, containers] = [this.host.settings(), this.host.agent(), this.host.containers()];
+    const ask = <T>(request: Promise<T>): Promise<T> =>
+      request.catch((error: unknown) => {
+        throw new Error(`The Consul agent on ${settings.node} fails: ${messageOf(error)}.`);
+      });
+    if ((await ask(api.leader())) === '') throw new Error('The cluster has no leader.');
+    const entries = [];
+    // In this order, a new claim that the registrar sees is also in the second answer, unless ACLs hide it.
+    for (const name of this.services)
+      entries.push({ name, here: await ask(api.health(name)), visible: await ask(api.healthForDns(name)) });
+    const [agent] = await Promise.all([ask(api.read()), containers.settled(INSPECTIONS_MS)]);
+    const view = containers.view(Date.now());
+    if (this.#mapper?.settings !== settings) this.#mapper = new Mapper(settings);
+    const registered = registeredContainers(agent.services.map(({ Meta }) => Meta));
+    const instances = instancesOf(this.#mapper.services(view.running, registered), view.running);
+    const surveys = entries.map((found) => ({
+      ...found,
+      node: settings.node,
+      agent,
+      instances: instances.filter(({ service }) => isSameName(service.Name, found.name)),
+    }));
+    return { surveys, view, instances };
+  }
+
+  /**
+   * Reads until `decide` returns a result. A failed read decides nothing, and is repeated for `patienceMs`.
+   * @throws Failure if the reads keep failing; whatever `decide` throws
+   */
+  async until<T>(
+    signal: AbortSignal,
+    patienceMs: number,
+    decide: (reading: Reading) => T | undefined,
+  ): Promise<T> {
+    for (let readAt = performance.now(); ; await sleep(POLL_MS, undefined, { signal })) {
+      const reading = await this.read().catch((error: unknown) => {
+        if (performance.now() - readAt < patienceMs) return undefined;
+        throw new Failure(`${messageOf(error)} "raftyard status FILE" shows what to repair.`);
+      });
+      signal.throwIfAborted();
+      if (reading === undefined) continue;
+      readAt = performance.now();
+      const result = decide(reading);
+      if (result !== undefined) return result;
+    }
+  }
+}

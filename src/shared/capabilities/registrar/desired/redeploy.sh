@@ -1,0 +1,84 @@
+#!/usr/bin/env bash
+# Replaces this host's containers of a service without losing a request. The registrar decides; this program runs the command.
+
+# The command inherits the caller's environment, so every variable here has a prefix that no caller exports.
+: "${raftyard_container:?}" "${raftyard_relay[@]:?}"
+
+usage() {
+  cat <<TEXT
+Usage: $0 [OPTIONS] SERVICE[,SERVICE...] COMMAND [ARGUMENT...]
+
+Takes this host's instances of the services out of DNS, waits, runs the command, and returns
+when the services pass their health checks here again. Hosts that start together take turns.
+
+  --wait SECONDS     time for cached DNS answers and running requests (default 10)
+  --timeout SECONDS  time for the new instances to pass (default 120)
+  --last             also run the command if no other host has a healthy instance
+  --help             show this text
+
+Example: $0 web docker compose up -d --no-deps web
+
+The exit code is 0 if the services pass, 2 for invalid arguments, and otherwise 1.
+TEXT
+}
+
+warn() { printf 'redeploy: %s\n' "$*" >&2; }
+
+tell() { echo "$*" >&"$raftyard_to"; }
+
+# Renews the lease every second. Its input ends when this program does, also after SIGKILL.
+renew() {
+  while read -r -t 1 || (($? > 128)); do tell renew || return; done
+}
+
+# Docker's own message says whether the container is missing or stopped, or the user may not use Docker.
+relay() {
+  docker exec -i "$raftyard_container" "${raftyard_relay[@]}" "${raftyard_request[@]}"
+  echo lost
+  while read -r; do :; done
+}
+
+raftyard_request=() raftyard_services='' raftyard_ran=''
+while (($#)); do
+  case $1 in
+    -h | --help) usage && exit ;;
+    --) if [ -n "$raftyard_services" ]; then shift && break; fi ;;
+    --wait | --timeout) raftyard_request+=("$1=${2-}") && shift ;;
+    -*) raftyard_request+=("$1") ;;
+    *)
+      [ -z "$raftyard_services" ] || break
+      raftyard_services=yes raftyard_request+=("$1")
+      ;;
+  esac
+  shift
+done
+(($#)) || { usage >&2 && exit 2; }
+type -P -- "$1" >/dev/null || { warn "$1 is not a program. Name the services first, and then the command." && exit 2; }
+
+coproc raftyard_pipes { relay; }
+exec {raftyard_from}<&"${raftyard_pipes[0]}" {raftyard_to}>&"${raftyard_pipes[1]}"
+exec {raftyard_alive}> >(renew 2>/dev/null)
+
+while read -r -u "$raftyard_from" raftyard_word raftyard_text; do
+  case $raftyard_word in
+    say) printf 'redeploy: %s\n' "$raftyard_text" ;;
+    warn) warn "$raftyard_text" ;;
+    ready) tell ready ;;
+    run)
+      raftyard_ran=yes
+      (exec -- "$@" {raftyard_from}<&- {raftyard_to}>&- {raftyard_alive}>&-)
+      tell ended $?
+      ;;
+    exit) exit "$raftyard_text" ;;
+    lost) break ;;
+    *) warn "$raftyard_word $raftyard_text" ;;
+  esac
+done
+
+if [ -n "$raftyard_ran" ]; then
+  warn 'The command has run, but the registrar stopped meanwhile, so the result is unknown. "raftyard status FILE" shows it.'
+else
+  warn "The registrar ($raftyard_container) cannot be reached, so the command was not run."
+  warn 'You need access to Docker. If the registrar does not run, "raftyard apply FILE" starts it.'
+fi
+exit 1

@@ -1,0 +1,352 @@
+/** The program `redeploy` on a secured cluster, judged by a client that calls the service by name and never retries. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import type { ClusterSecrets } from '../../../src/main/engine/index.js';
+import { preparePracticeHosts } from '../../../src/main/range/index.js';
+import { memoryStore } from '../../../src/main/store/secrets/memory.js';
+import { Vault } from '../../../src/main/store/secrets/vault.js';
+import { registrarName } from '../../../src/shared/capabilities/registrar/desired/paths.js';
+import { MANAGEMENT_TOKEN } from '../../../src/shared/desired/index.js';
+import type { Topology } from '../../../src/shared/topology/types.js';
+import { Computer } from '../computer.js';
+import { underRequests } from '../redeploy.js';
+import { secretsIn } from '../secrets.js';
+import { ALL, changesLeft } from '../secured.js';
+import { afterEarlierTests, more } from '../steps.js';
+import {
+  applyTo,
+  bareHosts,
+  CONSUL,
+  destroyAll,
+  onHost,
+  rangeDocument,
+  reboot,
+  rootScript,
+  SHORT_TIMERS,
+} from '../support.js';
+
+const HOSTS = ['docker01', 'docker02', 'docker03'];
+const REDEPLOY = '/opt/consul/redeploy';
+
+/**
+ * Arguments: the container, its port, its version, and further options of `docker run`. It needs a second to start, and closes its port as
+ * soon as it is stopped. The version `broken` has no page, and `crash` exits.
+ */
+const SHIP = `#!/bin/sh
+name=$1 port=$2 version=$3; shift 3
+case $version in
+  broken) start='mkdir /www' ;;
+  crash) start='exit 3' ;;
+  *) start="mkdir /www; echo $version >/www/index.html" ;;
+esac
+docker rm -f "$name" >/dev/null 2>&1
+docker run -d --name "$name" -p "$port:80" -l "SERVICE_NAME=\${name%-*}" -l "version=$version" \${CHECK--l SERVICE_CHECK_HTTP=/} "$@" \\
+  --entrypoint sh ${CONSUL} -c "sleep 1; $start; exec httpd -f -p 80 -h /www" >/dev/null
+`;
+
+const store = memoryStore();
+const computer = new Computer();
+let topology: Topology;
+let secrets: ClusterSecrets;
+
+const on = (host: string, script: string) => rootScript(topology, host, script);
+const eventually = <T>(value: () => Promise<T>) => expect.poll(value, { timeout: 90_000, interval: 300 });
+
+/** Runs a command as a user who is in the group `docker`, without sudo. */
+const asUser = (host: string, command: string) =>
+  onHost(topology, host, async (connection) => {
+    const { code, stdout, stderr } = await connection.exec(['su', 'deploy', '-c', `${command} 2>&1`], {
+      root: true,
+      timeoutMs: 240_000,
+    });
+    return { code, text: stdout + stderr };
+  });
+const redeploy = (host: string, args: string) => asUser(host, `${REDEPLOY} --wait 1 ${args}`);
+const versions = () =>
+  Promise.all(HOSTS.map((host) => on(host, `docker inspect -f '{{.Config.Labels.version}}' web`)));
+const consul = (host: string, path: string, options = '') =>
+  on(
+    host,
+    `curl -fsS ${options} -H 'X-Consul-Token: ${secrets.value(MANAGEMENT_TOKEN)}' '127.0.0.1:8500/v1/${path}'`,
+  );
+
+/** Returns the IDs of a service's entries in the catalog. */
+async function listed(query: string): Promise<string[]> {
+  const entries: { Service: { ID: string } }[] = JSON.parse(
+    await consul('docker01', `health/service/${query}`),
+  );
+  return entries.map(({ Service }) => Service.ID).sort();
+}
+
+const ALL_THREE = ['node1:web:80', 'node2:web:80', 'node3:web:80'];
+
+async function settled(): Promise<void> {
+  await eventually(() => listed('web')).toEqual(ALL_THREE);
+  await eventually(() => listed('web?passing')).toEqual(ALL_THREE);
+}
+
+/** Starts a redeploy on docker03 that outlives its SSH session, and waits until it has printed a text. Returns its process ID. */
+async function started(args: string, text: string): Promise<string> {
+  const id = await on('docker03', `setsid ${REDEPLOY} ${args} </dev/null >/tmp/redeploy.log 2>&1 & echo $!`);
+  await eventually(printed).toContain(text);
+  return id;
+}
+const printed = () => on('docker03', 'cat /tmp/redeploy.log');
+
+beforeAll(async () => {
+  const three = await rangeDocument({ ...ALL, ...SHORT_TIMERS, registerContainers: {} });
+  topology = {
+    ...three,
+    datacenters: three.datacenters.map(({ name, nodes }) => ({
+      name,
+      nodes: nodes.map((node, index) => (index === 0 ? node : { ...node, role: 'client' as const })),
+    })),
+  };
+  await bareHosts(topology);
+  await preparePracticeHosts(topology);
+  secrets = await secretsIn(topology, store);
+  expect((await applyTo(topology, { secrets })).summary.failed).toEqual([]);
+  computer.write(topology);
+  const vault = await Vault.open(
+    join(computer.home, 'vault.json'),
+    readFileSync(computer.passphrase, 'utf8'),
+  );
+  await vault.write(Object.fromEntries(store.kept));
+  await Promise.all(
+    HOSTS.map(async (host) => {
+      await onHost(topology, host, (connection) => connection.writeFile('/usr/local/bin/ship', SHIP, 0o755));
+      await on(host, 'id deploy 2>/dev/null || useradd -G docker deploy');
+    }),
+  );
+}, 400_000);
+afterAll(async () => {
+  await Promise.all(HOSTS.map((host) => on(host, 'rm -f /usr/local/bin/ship; userdel -f deploy; true')));
+  await bareHosts(topology);
+}, 120_000);
+beforeEach(afterEarlierTests);
+
+it('ships a first release at once, and a second one in turns without losing a request', async () => {
+  for (const { code, text } of await Promise.all(
+    HOSTS.map((host) => redeploy(host, 'web ship web 8087 old')),
+  )) {
+    expect(text).toContain('has no instance of web in DNS');
+    expect(code, text).toBe(0);
+  }
+  const turn = "sh -c 'date +%s%3N >/tmp/began; ship web 8087 new' && date +%s%3N >/tmp/ended";
+  const outcomes = await underRequests(topology, 'web.service.consul', 8087, async () => {
+    for (const { code, text } of await Promise.all(HOSTS.map((host) => redeploy(host, `web ${turn}`)))) {
+      expect(code, text).toBe(0);
+      expect(text).not.toMatch(/[0-9a-f]{8}-[0-9a-f]{4}-/);
+    }
+  });
+  expect(new Set(outcomes)).toEqual(new Set(['old', 'new']));
+  expect(await versions()).toEqual(['new', 'new', 'new']);
+  // The hosts share this computer's clock.
+  const turns = (await Promise.all(HOSTS.map((host) => on(host, 'cat /tmp/began /tmp/ended')))).sort();
+  const times = turns.flatMap((one) => one.split('\n'));
+  expect(times).toEqual(times.toSorted());
+  await settled();
+});
+
+it('stops the waiting hosts after a broken release, and then ships its fix', async () => {
+  const outcomes = await underRequests(topology, 'web.service.consul', 8087, async () => {
+    const runs = await Promise.all(
+      HOSTS.map((host) => redeploy(host, '--timeout 10 web ship web 8087 broken')),
+    );
+    expect(runs.map(({ code }) => code)).toEqual([1, 1, 1]);
+    expect(runs.filter(({ text }) => text.includes('404 Not Found'))).toHaveLength(1);
+    expect(runs.filter(({ text }) => text.includes('this host keeps its release'))).toHaveLength(2);
+    expect((await versions()).sort()).toEqual(['broken', 'new', 'new']);
+    for (const { code, text } of await Promise.all(
+      HOSTS.map((host) => redeploy(host, 'web ship web 8087 fix')),
+    ))
+      expect(code, text).toBe(0);
+  });
+  expect(new Set(outcomes)).toEqual(new Set(['new', 'fix']));
+  expect(await versions()).toEqual(['fix', 'fix', 'fix']);
+  await settled();
+});
+
+it('is no problem for status, and puts the instance back when the program is killed', async () => {
+  const id = await started('--wait 600 web touch /tmp/never', 'has left DNS');
+  const status = await computer.unlocked('status', computer.file);
+  expect(status.text).toContain('node3 is redeploying web');
+  expect(status.code, status.text).toBe(0);
+  const containers = await computer.unlocked('containers', computer.file, '--node', 'node3');
+  expect(containers.text).toContain(':8087: redeploying');
+  expect(containers.text).not.toContain('raftyard-redeploy');
+  await on('docker03', `kill -9 ${id}`);
+  await settled();
+  await on('docker03', 'test ! -e /tmp/never');
+});
+
+more.it('is no problem while the new instance starts, and no change in a plan', async () => {
+  const id = await started('--wait 0 web ship web 8087 broken', 'to pass');
+  await eventually(() => consul('docker01', 'health/checks/web')).toContain('404');
+  for (const command of ['status', 'doctor']) {
+    const { code, text } = await computer.unlocked(command, computer.file);
+    expect(code, text).toBe(0);
+  }
+  expect((await computer.unlocked('lookup', computer.file, 'web')).text).not.toContain('raftyard-redeploy');
+  expect(await changesLeft(topology, secrets)).toBe(0);
+  await on('docker03', `kill ${id}`);
+  await eventually(async () => (await computer.unlocked('status', computer.file)).code).toBe(1);
+  expect((await redeploy('docker03', 'web ship web 8087 fix')).code).toBe(0);
+});
+
+more.it('puts the old instance back after a command that changes nothing or fails', async () => {
+  expect((await redeploy('docker03', 'web true')).code).toBe(0);
+  expect(await redeploy('docker03', "web sh -c 'exit 7'")).toMatchObject({
+    code: 1,
+    text: expect.stringContaining('exited with code 7'),
+  });
+  // The instance is about to return, so the next run must protect it.
+  expect(await redeploy('docker03', 'web docker restart -t 0 web')).toMatchObject({
+    text: expect.stringContaining('has left DNS'),
+  });
+  await settled();
+});
+
+more.it.each(['', '--rm', '--restart always'])(
+  'gives the exit code of a container with "%s"',
+  async (option) => {
+    const { code, text } = await redeploy('docker03', `--timeout 10 web ship web 8087 crash ${option}`);
+    expect([code, text]).toEqual([1, expect.stringContaining('The container web exited with code 3')]);
+    expect((await redeploy('docker03', 'web ship web 8087 fix')).code).toBe(0);
+  },
+);
+
+more.it('does not believe an initial status', async () => {
+  const args = '--timeout 5 web ship web 8087 broken -l SERVICE_CHECK_INITIAL_STATUS=passing';
+  expect((await redeploy('docker03', args)).code).toBe(1);
+  expect((await redeploy('docker03', 'web ship web 8087 fix --restart always')).code).toBe(0);
+});
+
+more.it('refuses to take the last instances, unless it gets --last', async () => {
+  const both = (version: string) => `api sh -c 'ship api-1 8091 ${version} && ship api-2 8092 ${version}'`;
+  expect((await redeploy('docker02', both('one'))).code).toBe(0);
+  expect(await redeploy('docker02', 'api touch /tmp/never')).toMatchObject({
+    code: 1,
+    text: expect.stringContaining('No other host has a healthy instance of api'),
+  });
+  await on('docker02', 'test ! -e /tmp/never');
+  const { code, text } = await redeploy('docker02', `--last ${both('two')}`);
+  expect([code, text]).toEqual([0, expect.not.stringContaining('has left DNS')]);
+  expect(await listed('api?passing')).toEqual(['node2:api-1:80', 'node2:api-2:80']);
+});
+
+more.it('warns of an instance without a check, and of a tag that only this host has', async () => {
+  const first = await redeploy('docker03', 'api env CHECK= ship api 8091 one -l SERVICE_TAGS=primary');
+  expect([first.code, first.text]).toEqual([0, expect.stringContaining('has no health check')]);
+  const second = await redeploy('docker03', 'api ship api 8091 two');
+  expect([second.code, second.text]).toEqual([0, expect.stringContaining('primary.api will not answer')]);
+});
+
+more.it('serves overlapping lists of services in any order', async () => {
+  const runs = await Promise.all([
+    redeploy('docker01', 'web true'),
+    redeploy('docker02', 'web,api true'),
+    redeploy('docker03', 'api,web true'),
+    redeploy('docker03', 'web true'),
+  ]);
+  for (const { code, text } of runs) expect(code, text).toBe(0);
+  expect(runs.filter(({ text }) => text.includes('has left DNS'))).toHaveLength(4);
+});
+
+more.it(
+  'refuses an instance in maintenance or of another owner, and works under a node’s maintenance',
+  async () => {
+    const refusal = async () => {
+      const { code, text } = await redeploy('docker03', 'web true');
+      expect([code, text]).toEqual([1, expect.stringContaining('The command was not run')]);
+      return text;
+    };
+    await consul('docker03', 'agent/service/maintenance/node3:web:80?enable=true', '-X PUT');
+    expect(await refusal()).toContain('is in maintenance');
+    await consul('docker03', 'agent/service/maintenance/node3:web:80?enable=false', '-X PUT');
+    await consul('docker03', 'agent/service/register', `-X PUT -d '{"ID":"own","Name":"web"}'`);
+    expect(await refusal()).toContain('The instance own of web was not registered from');
+    await consul('docker03', 'agent/service/deregister/own', '-X PUT');
+    await consul('docker03', 'agent/maintenance?enable=true', '-X PUT');
+    expect((await redeploy('docker03', '--timeout 5 web ship web 8087 broken')).code).toBe(1);
+    expect((await redeploy('docker03', 'web ship web 8087 fix --restart always')).code).toBe(0);
+    await consul('docker03', 'agent/maintenance?enable=false', '-X PUT');
+    await settled();
+  },
+);
+
+more.it('refuses if ACLs hide the service from DNS', async () => {
+  const anonymous = 'acl/token/00000000-0000-0000-0000-000000000002';
+  await consul('docker01', anonymous, `-X PUT -d '{"Policies":[]}'`);
+  await eventually(() => on('docker03', 'curl -s 127.0.0.1:8500/v1/health/service/web')).toBe('[]');
+  const { code, text } = await redeploy('docker03', 'web true');
+  await consul('docker01', anonymous, `-X PUT -d '{"Policies":[{"Name":"raftyard-dns"}]}'`);
+  expect([code, text]).toEqual([1, expect.stringContaining('ACLs hide web on node3')]);
+  await eventually(() => on('docker03', 'curl -s 127.0.0.1:8500/v1/health/service/web')).not.toBe('[]');
+});
+
+more.it.each([
+  ['in its command', '--wait 0 web sleep 20', 'Running the command'],
+  ['while it verifies', '--wait 0 web,api ship api 8091 broken', 'to pass'],
+])('leaves nothing behind after a kill %s', async (_when, args, text) => {
+  await on('docker03', `kill -9 ${await started(args, text)}`);
+  await settled();
+  expect((await redeploy('docker03', 'web,api ship api 8091 three')).code).toBe(0);
+});
+
+more.it('loses its lease while it is suspended, and then runs nothing', async () => {
+  const id = await started('--wait 5 web touch /tmp/never', 'has left DNS');
+  await on('docker03', `kill -STOP -${id}`);
+  await settled();
+  await on('docker03', `kill -CONT -${id}`);
+  await eventually(printed).toContain('The lease has expired');
+  await on('docker03', 'test ! -e /tmp/never');
+});
+
+more.it('ends when its registrar restarts, and refuses without one', async () => {
+  await started('--wait 600 web true', 'has left DNS');
+  await on('docker03', `docker stop ${registrarName(topology.id)}`);
+  await eventually(printed).toContain('the command was not run');
+  expect(await redeploy('docker03', 'web true')).toMatchObject({
+    code: 1,
+    text: expect.stringContaining('"raftyard apply FILE" starts it'),
+  });
+  // The claim of the stopped registrar expires.
+  expect((await redeploy('docker02', 'web true')).code).toBe(0);
+  await on('docker03', `docker start ${registrarName(topology.id)}`);
+  await settled();
+});
+
+more.it('goes on after a restart of its agent, and is void after one of its host', async () => {
+  await started('--wait 15 web true', 'has left DNS');
+  await on('docker03', 'docker restart consul03');
+  await eventually(printed).toContain('web passes on node3');
+  await started('--wait 600 web true', 'has left DNS');
+  const waiting = redeploy('docker02', 'web true');
+  await reboot('docker03');
+  expect((await waiting).code).toBe(0);
+  await settled();
+});
+
+more.it('refuses without a leader', async () => {
+  await on('docker01', 'docker pause consul01');
+  const { code, text } = await redeploy('docker03', 'web true');
+  await on('docker01', 'docker unpause consul01');
+  expect([code, text]).toEqual([1, expect.stringContaining('The command was not run')]);
+  await settled();
+});
+
+more.it('keeps a user’s file of the same name, and is removed with the cluster', async () => {
+  await on('docker02', `echo mine >${REDEPLOY}`);
+  await on('docker03', `rm ${REDEPLOY}`);
+  const { plan } = await applyTo(topology, { secrets });
+  expect(plan.issues).toContainEqual(expect.objectContaining({ code: 'redeploy-taken', host: 'docker02' }));
+  await on('docker03', `test -x ${REDEPLOY}`);
+  await destroyAll(topology);
+  expect(await Promise.all(HOSTS.map((host) => on(host, `cat ${REDEPLOY} 2>/dev/null; true`)))).toEqual([
+    '',
+    'mine',
+    '',
+  ]);
+});

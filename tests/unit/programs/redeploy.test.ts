@@ -1,0 +1,80 @@
+/** The shell part of `redeploy`, against a stub that plays the registrar. */
+import { expect, it } from 'vitest';
+import { REDEPLOY_MARK, redeployFile } from '../../../src/shared/capabilities/registrar/desired/redeploy.js';
+import { StubbedHost } from './stubbed-host.js';
+
+const FILE = redeployFile({ clusterId: '0123abcd-0000-4000-8000-000000000000', workdir: '/opt/consul' });
+const RELAY =
+  'docker exec -i raftyard-registrar-0123abcd node --max-semi-space-size=1 --no-opt /opt/consul/.raftyard/registrar/config/registrar.cjs /opt/consul/.raftyard/registrar/config/settings.json redeploy';
+
+const NEXT = 'next() { while read -r line && [ "$line" = renew ]; do :; done; }';
+/** Lets the command run, and exits with its code. */
+const RUNS = `${NEXT}; echo 'say a stage'; echo ready; next; echo run; next; echo "exit \${line#ended }"`;
+
+async function redeploy(args: readonly string[], docker = RUNS, ship = '') {
+  const host = new StubbedHost('bash');
+  host.write(FILE.path, FILE.content);
+  host.stub({ docker, ship });
+  return { host, ...(await host.run(FILE.path, args)) };
+}
+
+it('has the line by which Raftyard recognizes it', () => {
+  expect(FILE.content).toMatch(new RegExp(REDEPLOY_MARK, 'm'));
+});
+
+it.each([
+  ['web ship a', 'web', 'ship a'],
+  ['--wait 3 --last web,api ship --wait 4 --help', '--wait=3 --last web,api', 'ship --wait 4 --help'],
+  ['web --timeout=9 -- ship -- a', 'web --timeout=9', 'ship -- a'],
+  ['-- web ship', 'web', 'ship'],
+])('gives the registrar only its own part of "%s"', async (line, request, command) => {
+  const { code, stdout, calls } = await redeploy(line.split(' '));
+  expect([code, stdout, calls]).toEqual([0, 'redeploy: a stage\n', [`${RELAY} ${request}`, command]]);
+});
+
+it('leaves the command its arguments, environment and open files', async () => {
+  const report = `printf '[%s]' "$@"; echo; env | grep -i raftyard_; for one in $(seq 3 70); do [ ! -e /dev/fd/$one ] || readlink /dev/fd/$one; done | grep pipe; exit 7`;
+  const { code, stdout } = await redeploy(['web', 'ship', 'a  b', '', '$(x) *'], RUNS, report);
+  expect([code, stdout]).toEqual([7, 'redeploy: a stage\n[a  b][][$(x) *]\n']);
+  expect(FILE.content).not.toContain('PATH=');
+});
+
+it('renews its lease while the command runs', async () => {
+  const docker = `echo run; read -r a; read -r b; echo "$a $b" >"$ROOT/renewed"; ${NEXT}; next; echo exit 0`;
+  const { host, code } = await redeploy(
+    ['web', 'ship'],
+    docker,
+    'until [ -s "$ROOT/renewed" ]; do sleep 0.1; done',
+  );
+  expect([code, host.read('renewed')]).toEqual([0, 'renew renew\n']);
+});
+
+it.each([
+  ['Docker refuses', 'echo denied >&2; exit 1', 'the command was not run', 1],
+  [
+    'the registrar refuses',
+    "echo 'warn It is the last one.'; echo exit 1",
+    'redeploy: It is the last one.',
+    1,
+  ],
+  ['Docker reports on its standard output', 'echo OCI runtime exec failed', 'OCI runtime exec failed', 1],
+  ['the registrar stops during the command', 'echo run', 'the result is unknown', 2],
+])('exits with 1 if %s', async (_title, docker, text, count) => {
+  const { code, stderr, calls } = await redeploy(['web', 'ship'], docker);
+  expect([code, stderr, calls.length]).toEqual([1, expect.stringContaining(text), count]);
+});
+
+it.each([[[]], [['web']], [['web', '--wait']], [['web', 'missing']], [['docker', 'compose', 'up']]])(
+  'asks the registrar nothing for %j',
+  async (args) => {
+    expect(await redeploy(args)).toMatchObject({ code: 2, stdout: '', calls: [] });
+  },
+);
+
+it('shows its help without Docker', async () => {
+  expect(await redeploy(['--help'])).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('--last'),
+    calls: [],
+  });
+});
