@@ -39,6 +39,7 @@ export const tallyTexts = (tally: Tally): Message[] =>
         msg`${healthyIn(tally)} of ${tally.instances} healthy`,
         ...(tally.verdict === 'muted' ? [msg`muted`] : []),
         ...(tally.maintenance > 0 ? [msg`${tally.maintenance} in maintenance`] : []),
+        ...(tally.redeploying ? [msg`${tally.redeploying} redeploying`] : []),
         ...(tally.warning > 0 ? [msg`${tally.warning} in warning`] : []),
         ...(tally.unchecked > 0 ? [uncheckedText(tally)] : []),
       ];

@@ -2,7 +2,7 @@
 import { oncePer } from '../memo.js';
 import { msg } from '../text/index.js';
 import { isMaintenanceCheck } from './maintenance.js';
-import type { NameVerdict } from './names/types.js';
+import type { NameVerdict, Standing } from './names/types.js';
 import type { CheckStatus, LiveCheck, LiveService, LiveServiceInstance, LiveState } from './types.js';
 
 export type Health = CheckStatus | 'none' | 'maintenance';
@@ -35,6 +35,8 @@ export interface Tally {
   /** Critical, or on a node that is. */
   readonly failing: number;
   readonly maintenance: number;
+  /** Instances that are starting in a redeploy; absent if there are none. */
+  readonly redeploying?: number;
   /** They count as healthy, because DNS returns them by default. */
   readonly warning: number;
   /** Instances without a check. They count as healthy too, because DNS returns them. */
@@ -57,20 +59,21 @@ export function tallyOf(healths: readonly Health[]): Tally {
 export const serviceTally = oncePer(({ instances, verdict }: LiveService): Tally => {
   const tally = tallyOf(instances.map(instanceHealth));
   if (verdict === undefined) return tally;
-  const maintenance = verdict.troubled.filter(
-    ({ standing }) => standing === 'maintenance' || standing === 'redeploying',
-  ).length;
+  const count = (wanted: Standing): number =>
+    verdict.troubled.filter(({ standing }) => standing === wanted).length;
+  const [maintenance, redeploying] = [count('maintenance'), count('redeploying')];
   return {
     ...tally,
     instances: verdict.instances,
-    failing: verdict.instances - verdict.inDns - maintenance,
+    failing: verdict.instances - verdict.inDns - maintenance - redeploying,
     maintenance,
+    ...(redeploying > 0 && { redeploying }),
     verdict: verdict.muted ? 'muted' : verdict.state,
   };
 });
 
-export const healthyIn = ({ instances, failing, maintenance }: Tally): number =>
-  instances - failing - maintenance;
+export const healthyIn = ({ instances, failing, maintenance, redeploying = 0 }: Tally): number =>
+  instances - failing - maintenance - redeploying;
 
 /** Worst first. Without a verdict, as for a node, `down` means that all instances fail. */
 export const SERVICE_STATES = ['down', 'critical', 'warning', 'maintenance', 'passing'] as const;

@@ -82,7 +82,9 @@ function Healthy({ row, unread }: Layout & { readonly row: Row }) {
 
 function Failing({ row, unread }: Layout & { readonly row: Row }) {
   const say = useSay();
-  const { failing } = row;
+  // The verdict explains the check of an instance that a redeploy is starting.
+  const isExcused = row.kind === 'service' && row.tally.redeploying && row.tally.failing === 0;
+  const failing = isExcused ? undefined : row.failing;
   const what = failing && (isMaintenanceCheck(failing.id) ? say(msg`Maintenance`) : failing.name);
   const verdict =
     row.kind === 'service' && row.service.verdict && say(verdictText(row.service.verdict, false));

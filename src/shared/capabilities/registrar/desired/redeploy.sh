@@ -76,7 +76,7 @@ while read -r -u "$raftyard_from" raftyard_word raftyard_text; do
 done
 
 if [ -n "$raftyard_ran" ]; then
-  warn 'The command has run, but the registrar stopped meanwhile, so the result is unknown. "raftyard status FILE" shows it.'
+  warn 'The command has run, but the connection to the registrar ended meanwhile, so the result is unknown. "raftyard status FILE" shows it.'
 else
   warn "The registrar ($raftyard_container) cannot be reached, so the command was not run."
   warn 'You need access to Docker. If the registrar does not run, "raftyard apply FILE" starts it.'
