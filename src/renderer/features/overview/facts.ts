@@ -11,7 +11,7 @@ import {
 } from '../../../shared/text/index.js';
 import { type Connection, isPlainHttp } from '../../../shared/topology/connection.js';
 import { reaches } from '../../../shared/values/index.js';
-import { isOutOfSupport, RECOMMENDED } from '../../../shared/versions/index.js';
+import { isOutOfSupport, oldReleasesNote, RECOMMENDED } from '../../../shared/versions/index.js';
 import type { Tone } from '../../ui/parts.js';
 import type { Kit } from './kit.js';
 
@@ -37,7 +37,7 @@ export function toleranceFact({ weakest, datacenters }: Outline): Fact {
 }
 
 /** Returns the running versions, and whether an upgrade is due. */
-export function versionFact({ versions }: Outline): Fact {
+export function versionFact({ versions }: Outline, now: number): Fact {
   const [oldest] = versions;
   if (oldest === undefined) return { value: UNKNOWN, note: msg`No agent has reported its version.` };
   if (versions.length > 1)
@@ -51,9 +51,10 @@ export function versionFact({ versions }: Outline): Fact {
   return {
     value: oldest,
     note:
-      reaches(oldest, RECOMMENDED) === false
+      oldReleasesNote(now) ??
+      (reaches(oldest, RECOMMENDED) === false
         ? msg`The newest release is ${RECOMMENDED}.`
-        : msg`All agents run this version.`,
+        : msg`All agents run this version.`),
   };
 }
 

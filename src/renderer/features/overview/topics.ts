@@ -90,7 +90,7 @@ export function useTopics(state: Outline, current: boolean): Topic[] {
       id: 'version',
       icon: Package,
       title: msg`Consul version`,
-      fact: versionFact(state),
+      fact: versionFact(state, Date.now()),
       actions: managed
         ? [{ task: 'upgrade', label: msg`Upgrade…`, disabled: !current || busy, run: chooseUpgrade }]
         : [],

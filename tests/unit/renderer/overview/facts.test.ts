@@ -8,7 +8,7 @@ import {
 import { type Outline, outlineOf } from '../../../../src/shared/live/outline.js';
 import { english } from '../../../../src/shared/text/index.js';
 import { quorumOf } from '../../../../src/shared/values/index.js';
-import { RECOMMENDED } from '../../../../src/shared/versions/index.js';
+import { RECOMMENDED, RELEASES_AS_OF } from '../../../../src/shared/versions/index.js';
 import { healthy, liveStateOf } from '../../live/fixture.js';
 
 const outline = (change: Partial<Outline>) =>
@@ -26,10 +26,16 @@ it.each([
 });
 
 it('warns about mixed and unsupported versions only', () => {
-  const of = (...versions: string[]) => shown(versionFact(outline({ versions })));
+  const of = (...versions: string[]) => shown(versionFact(outline({ versions }), 0));
   expect(of(RECOMMENDED)).toEqual([RECOMMENDED, undefined]);
   expect(of('1.8.7')).toEqual(['1.8.7', 'warn']);
   expect(of('1.21.4', RECOMMENDED)).toEqual([`1.21.4 – ${RECOMMENDED}`, 'warn']);
+});
+
+it('says when its knowledge of the releases is old, without a warning', () => {
+  const later = Date.parse(RELEASES_AS_OF) + 366 * 86_400_000;
+  const { note, tone } = versionFact(outline({ versions: [RECOMMENDED] }), later);
+  expect([english(note), tone]).toEqual([expect.stringContaining(`dates from ${RELEASES_AS_OF}`), undefined]);
 });
 
 it('does not call TLS off because no certificate was reported', () => {
