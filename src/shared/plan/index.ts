@@ -1,3 +1,4 @@
+export { HOST_LOCK, lockPath } from '../desired/lock-paths.js';
 export { presenceOn } from './discovered.js';
 export { sharedMachines } from './document-issues.js';
 export { type Difference, type Drift, driftOf } from './drift.js';
@@ -6,7 +7,6 @@ export { SCRIPT_VALUES } from './host/earlier-script.js';
 export type { ArchiveKnown } from './host/image.js';
 export { uploadPath } from './host/steps.js';
 export { isStillValid } from './identity.js';
-export { HOST_LOCK, lockPath } from './lock-paths.js';
 export type { PlanOptions } from './options.js';
 export { needsName, outlineOf } from './outline.js';
 export {

@@ -1,3 +1,4 @@
+import { lockPath } from '../desired/lock-paths.js';
 import { digestOf } from '../digest.js';
 import { type Message, msg } from '../text/index.js';
 import type { Topology } from '../topology/types.js';
@@ -8,7 +9,6 @@ import { draftOf } from './first-draft.js';
 import { ADOPTED_STAYS } from './host/issues.js';
 import { documentDigestOf, planId } from './identity.js';
 import type { IssueCode } from './issue-codes.js';
-import { lockPath } from './lock-paths.js';
 import { whileUnmanaged } from './not-managed.js';
 import type { PlanOptions } from './options.js';
 import { APPLY } from './phases.js';

@@ -4,8 +4,8 @@
  */
 import { z } from 'zod';
 import { cleanField, maskControls } from '../../../shared/clean.js';
+import { lockPath, workPrefix } from '../../../shared/desired/lock-paths.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { lockPath, workPrefix } from '../../../shared/plan/lock-paths.js';
 import { WORK_KINDS } from '../../../shared/plan/open-work/record.js';
 import type { OpenWork } from '../../../shared/plan/open-work/rules.js';
 import type { RecordedRun } from '../../../shared/run/history.js';
