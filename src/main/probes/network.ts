@@ -44,8 +44,9 @@ const portOf = (text: string): { address: string; port: number } | null => {
   if (at < 0 || !Number.isInteger(port) || port <= 0 || port > 65535) return null;
   const address = text
     .slice(0, at)
-    .replace(/^\[|\]$/g, '')
-    .replace(/%.*$/, '');
+    // The interface follows the brackets or, in older versions of ss, is inside them.
+    .replace(/%.*$/, '')
+    .replace(/^\[|\]$/g, '');
   return { address: address === '' ? '*' : address, port };
 };
 

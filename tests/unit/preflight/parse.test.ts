@@ -47,6 +47,8 @@ describe('host output', () => {
         'ss=udp   UNCONN 0 0 127.0.0.53%lo:53 0.0.0.0:* users:(("systemd-resolve",pid=1,fd=2))',
         'ss=tcp   LISTEN 0 4096 [::]:8301 [::]:* users:(("consul",pid=7,fd=9))',
         'ss=tcp   LISTEN 0 4096 *:8500 *:*',
+        'ss=udp   UNCONN 0 0 [fe80::1]%eth0:546 [::]:*',
+        'ss=udp   UNCONN 0 0 [fe80::2%eth0]:546 [::]:*',
         'ss=nonsense',
         'netstat=tcp        0      0 0.0.0.0:8300     0.0.0.0:*    LISTEN      12/consul',
       ].join('\n'),
@@ -55,6 +57,8 @@ describe('host output', () => {
       { protocol: 'udp', address: '127.0.0.53', port: 53, process: 'systemd-resolve' },
       { protocol: 'tcp', address: '::', port: 8301, process: 'consul' },
       { protocol: 'tcp', address: '*', port: 8500 },
+      { protocol: 'udp', address: 'fe80::1', port: 546 },
+      { protocol: 'udp', address: 'fe80::2', port: 546 },
       { protocol: 'tcp', address: '0.0.0.0', port: 8300, process: 'consul' },
     ]);
   });
