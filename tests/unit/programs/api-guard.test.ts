@@ -1,4 +1,5 @@
 /** The decisions of the program that keeps other machines from the HTTP API. */
+import { readdirSync, rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { guardFiles, guardLayout } from '../../../src/shared/capabilities/container-api/desired/guard.js';
 import { POSIX_SHELLS, type Shell, StubbedHost } from './stubbed-host.js';
@@ -34,7 +35,7 @@ type Stubs = Record<string, string | null>;
 function hostWith(shell: Shell, stubs: Stubs = {}, bridge = 'docker0') {
   const host = new StubbedHost(shell);
   host.write(LAYOUT.script, guardFiles(LAYOUT, { bridge, api: true })[0].content);
-  host.write('/run/started', '');
+  for (const path of ['/run/started', '/var/lib/started']) host.write(path, '');
   host.stub({ ...BOTH, ...stubs });
   /** Returns the exit code, the changes, and the rules that exist afterwards. */
   const run = async (...args: string[]): Promise<string> => {
@@ -97,6 +98,62 @@ describe.each(POSIX_SHELLS)('under %s, the guard', (shell) => {
     expect(host.read(file)).not.toContain('br-0123456789ab');
   });
 
+  it('drops such an interface at the next boot before it exists, and forgets it with the rules', async () => {
+    const { host, run } = hostWith(shell);
+    const names = ['br-a$(id)', 'br-bond0', 'br-ex'];
+    for (const name of names) host.write(`/sys/class/net/${name}`, '');
+    await run();
+    for (const path of ['/sys/class/net', '/run/nft']) rmSync(host.path(path), { recursive: true });
+    await run();
+    expect(host.read('/run/nft')).toMatch(
+      /\{\niifname "br-bond0" drop\niifname "br-ex" drop\niifname "lo" accept/,
+    );
+    expect(await run('--check')).toMatch(/^0/);
+    await run('--remove');
+    expect(readdirSync(host.path('/var/lib'))).toEqual(['started']);
+  });
+
+  it('sets the rules even if it cannot remember an interface', async () => {
+    const { host, run } = hostWith(shell, { mv: 'exit 1' });
+    host.write('/sys/class/net/br-ex', '');
+    expect(await run()).toBe('0; nft -f; nft');
+    expect(host.read('/run/nft')).toContain('"br-ex" drop');
+  });
+
+  /** Each firewall has a job for this many rounds. `before` lists the units that are ordered after a unit. */
+  const systemctl = (jobs: Record<string, number>, before: Record<string, string>): string => `case $1 in
+    list-jobs)
+      rounds=$(wc -l </run/rounds)
+      echo '  1 ${LAYOUT.unit} start running'
+      ${Object.entries(jobs)
+        .map(([name, rounds]) => `[ $rounds -ge ${rounds} ] || echo ' 12 ${name}.service   start waiting'`)
+        .join('\n')} ;;
+    show) shift 4; for unit do case $unit in
+      ${LAYOUT.unit}) echo 'Before=network-pre.target docker.service' ;;
+      network-pre.target) echo 'Before=network.target' ;;
+      ${Object.entries(before)
+        .map(([name, later]) => `'${name}') printf '%s\\n' 'Before=${later}' ;;`)
+        .join('\n')}
+      *) echo Before= ;;
+    esac; echo; done ;;
+  esac`;
+
+  // biome-ignore format: one case per line
+  it.each<[string, string, number]>([
+    ['nothing without a firewall', systemctl({ 'my-iptables': 9 }, {}), 0],
+    ['the last of the firewalls', systemctl({ nftables: 2, firewalld: 3 }, {}), 3],
+    ['no firewall that follows the network', systemctl({ iptables: 9, ufw: 2 }, { 'network.target': 'ssh.service iptables.service' }), 2],
+    ['no firewall that follows Docker', systemctl({ iptables: 9 }, { 'docker.service': 'iptables.service' }), 0],
+    ['no firewall behind further units', systemctl({ firewalld: 9 }, { 'network.target': '"a\\\\x2db.mount"', 'a\\x2db.mount': 'firewalld.service network.target' }), 0],
+    ['a firewall that hangs for a minute at most', systemctl({ firewalld: 999 }, {}), 120],
+    ['nothing if systemctl fails', 'exit 1', 0],
+  ])('waits at boot for %s', async (_, stub, rounds) => {
+    const { host, run } = hostWith(shell, { systemctl: stub, sleep: 'echo >>/run/rounds' });
+    host.write('/run/rounds', '');
+    expect(await run('--queue')).toBe('0; ; ');
+    expect(host.read('/run/rounds')).toHaveLength(rounds);
+  });
+
   it('sets the rules again after a flush, and only then', async () => {
     const sleep = `[ $1 = 5 ] || exec sleep $1
       echo >>/run/rounds
@@ -124,3 +181,14 @@ describe.each(POSIX_SHELLS)('under %s, the guard', (shell) => {
     expect(host.read('/run/held')).toMatch(held);
   });
 });
+
+it.each([undefined, { consul: ['8300'], ports: [], admitted: ['192.0.2.1'], bridges: [] }])(
+  'orders the service after no unit that a host may order after the network or Docker: %#',
+  (rules) => {
+    const { content } = guardFiles(LAYOUT, { bridge: 'docker0', api: true, private: rules })[1];
+    expect(content.match(/^After=.*/gm)).toEqual(
+      rules === undefined ? null : ['After=local-fs.target systemd-modules-load.service'],
+    );
+    expect(content).toMatch(/^ExecStartPre=-.* --queue\nExecStartPre=.*guard\.sh"$/m);
+  },
+);

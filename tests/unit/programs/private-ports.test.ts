@@ -1,7 +1,13 @@
 /** The decisions of the guard's program about private ports, and what the probe reads from its rules. */
 import { describe, expect, it } from 'vitest';
+import { PRIVATE_SCRIPT } from '../../../src/main/capabilities/container-api/private-facts.js';
+import { LINES_FUNCTION } from '../../../src/main/host/script-sections.js';
 import { parsePrivatePorts } from '../../../src/main/probes/private-ports.js';
-import { guardFiles, guardLayout } from '../../../src/shared/capabilities/container-api/desired/guard.js';
+import {
+  guardFiles,
+  guardFunctions,
+  guardLayout,
+} from '../../../src/shared/capabilities/container-api/desired/guard.js';
 import type { PrivateRules } from '../../../src/shared/desired/types.js';
 import { POSIX_SHELLS, type Shell, StubbedHost } from './stubbed-host.js';
 
@@ -77,6 +83,48 @@ describe.each(POSIX_SHELLS)('under %s, the private ports', (shell) => {
     install(undefined);
     expect(await run()).toBe('0');
   });
+
+  it.each<[string, Stubs, string, RegExp]>([
+    ['nft', {}, 'nft', /^ip6 daddr fe80::\/10 udp dport 546 accept /],
+    ['iptables', NO_NFT, 'v6', / -d fe80::\/10 -p udp --dport 546 .* -j RETURN$/],
+  ])('let the replies of DHCPv6 pass before any port is closed, with %s', async (_, stubs, file, rule) => {
+    const { install, run, lines } = hostWith(shell, stubs);
+    install({ ...RULES, ports: ['23-8299'] });
+    await run();
+    expect(lines(file).find((line) => line.includes('dport'))).toMatch(rule);
+    expect(lines('v4').join()).not.toContain('fe80');
+  });
+
+  it.each<[string, Stubs]>([
+    ['nft', {}],
+    ['iptables', NO_NFT],
+  ])(
+    'count as set in preflight if the script of an earlier release has set them with %s',
+    async (_, stubs) => {
+      const { host, run } = hostWith(shell, stubs);
+      const current = host.read(LAYOUT.script) ?? '';
+      const functions = guardFunctions(LAYOUT.name, { bridge: 'docker0', api: true });
+      host.write(
+        '/run/probe',
+        `${functions}${LINES_FUNCTION}set -- '' '' ${LAYOUT.script}\n${PRIVATE_SCRIPT}`,
+      );
+      const isSet = async (): Promise<boolean> =>
+        (await host.run('/run/probe')).stdout.includes('private=set');
+      host.write(
+        LAYOUT.script,
+        current
+          .split('\n')
+          .filter((line) => !line.includes('dhcpv6_port'))
+          .join('\n'),
+      );
+      await run();
+      expect(await isSet()).toBe(true);
+      host.write(LAYOUT.script, current);
+      expect(await isSet()).toBe(false);
+      await run();
+      expect(await isSet()).toBe(true);
+    },
+  );
 
   it('fail if IPv6 would stay open', async () => {
     expect(await hostWith(shell, { ...NO_NFT, 'ip6tables-restore': 'exit 1' }).run()).toBe('1 v4');

@@ -17,12 +17,16 @@ import type { InspectedHost } from '../contract.js';
 
 const LISTS = Object.values(PRIVATE_LISTS);
 
-/** Read-only lines that follow the guard's functions. They take the values from the host's script, $3, and do not run it. */
+/**
+ * Read-only lines that follow the guard's functions. They take the values from the host's script, $3, and do not run it. The script of an
+ * earlier release has no `dhcpv6_port`, and its rules are complete without that one.
+ */
 export const PRIVATE_SCRIPT = `script=$3
 value_of() { sed -n "/^$1=/{ s/^[^=]*=//; s/'//g; p; q; }" "$script" 2>/dev/null; }
 admitted=$(value_of admitted)
 if [ -n "$admitted" ]; then
   consul_ports=$(value_of consul_ports) user_ports=$(value_of user_ports) named_bridges=$(value_of named_bridges)
+  dhcpv6_port=$(value_of dhcpv6_port)
 ${LISTS.map((name) => `  lines ${name} "$${name}"`).join('\n')}
   lines guards_api "$(value_of guards_api)"
   owner=$(value_of private)

@@ -16,7 +16,7 @@ const PAUSE_MS = 250;
 
 /** Does what the guard's script does with `--remove`, also if that file is gone. The bridge does not matter for that. */
 const removal = (guard: string): string =>
-  `${SEARCH_PATH}\n${guardFunctions(guard, { bridge: DEFAULT_BRIDGE, api: false })}api_remove && private_remove`;
+  `${SEARCH_PATH}\n${guardFunctions(guard, { bridge: DEFAULT_BRIDGE, api: false })}guard_remove`;
 
 /** @throws RaftyardError command-failed */
 async function runGuard(

@@ -48,12 +48,16 @@ hold() {
   } | nft_lines >/dev/null
 }
 
-# Waits a few seconds for the copy of the private ports, if the other rules are in iptables. firewalld flushes those once more after
-# systemd counts it as started.
+has_copy() {
+  if command -v nft; then nft list table inet "${private}_held"; else echo "list table inet ${private}_held" | nft_lines; fi
+}
+
+# Waits a few seconds for the copy of the private ports. A firewall may start after the network, and firewalld flushes iptables once more
+# after systemd counts it as started.
 await_copy() {
-  if ! has_private_ports || command -v nft >/dev/null || ! can_hold; then return 0; fi
+  if ! has_private_ports || ! can_hold; then return 0; fi
   for _ in 1 2 3 4 5 6 7 8 9 10; do
-    echo "list table inet ${private}_held" | nft_lines >/dev/null 2>&1 && break
+    has_copy >/dev/null 2>&1 && break
     sleep 0.5
   done
   return 0

@@ -1,5 +1,6 @@
 # The rules of the private ports. Their table or chain is named $private. The other values are lists, separated by spaces.
-: "${private:?}" "${consul_ports?}" "${user_ports?}" "${admitted?}" "${named_bridges?}"
+: "${private:?}" "${consul_ports?}" "${user_ports?}" "${admitted?}" "${named_bridges?}" "${dhcpv6_port?}"
+: "${lookalikes_file:?}"
 
 has_private_ports() { [ -n "$consul_ports$user_ports" ]; }
 
@@ -10,9 +11,11 @@ private_interfaces() {
 
 # Prints the chain and the text of each rule. The chain prerouting sees a published port before Docker translates it. The chain forward
 # stops a neighbor that has a route to a container's own address, where the host's port is unknown.
+# A DHCPv6 request goes to a multicast address, so its reply counts as a new connection, and needs a rule of its own.
 private_nft_rules() {
   echo 'prerouting ct state established,related accept'
   echo 'prerouting fib daddr type != { local, broadcast, multicast, anycast } accept'
+  [ -z "$dhcpv6_port" ] || echo "prerouting ip6 daddr fe80::/10 udp dport $dhcpv6_port accept"
   for ports in $consul_ports $user_ports; do printf 'prerouting %s dport %s jump sources\n' tcp "$ports" udp "$ports"; done
   if [ -n "$user_ports" ]; then
     printf 'forward ct %s accept\n' 'state established,related' 'status dnat'
@@ -30,7 +33,10 @@ private_iptables_rules() {
   echo "$private -m conntrack --ctstate RELATED,ESTABLISHED -j RETURN"
   case $1 in
     iptables) echo "$private -m addrtype ! --dst-type LOCAL,BROADCAST,MULTICAST -j RETURN" ;;
-    ip6tables) echo "$private ! -d ff00::/8 -m addrtype ! --dst-type LOCAL -j RETURN" ;;
+    ip6tables)
+      echo "$private ! -d ff00::/8 -m addrtype ! --dst-type LOCAL -j RETURN"
+      [ -z "$dhcpv6_port" ] || echo "$private -d fe80::/10 -p udp --dport $dhcpv6_port -j RETURN"
+      ;;
   esac
   for ports in $consul_ports $user_ports; do
     for protocol in tcp udp; do echo "$private -p $protocol --dport ${ports%-*}:${ports#*-} -j ${private}_s"; done
@@ -121,3 +127,5 @@ private_set() {
 }
 
 private_remove() { private_nft_remove && each_family private_iptables_remove; }
+
+guard_remove() { api_remove && private_remove && rm -f "$lookalikes_file"; }

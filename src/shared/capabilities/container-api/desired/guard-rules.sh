@@ -1,16 +1,23 @@
 # The rules of the API. Their table or chain is named $guard, and $bridge is Docker's default bridge.
-: "${guard:?}" "${bridge?}" "${gateway_bridge:?}" "${api_port:?}"
+: "${guard:?}" "${bridge?}" "${gateway_bridge:?}" "${api_port:?}" "${lookalikes_file:?}"
 
-# Prints a verdict and an interface on each line; + stands for any ending.
-# Docker names the bridge of a network br- and twelve hexadecimal digits. Packet filters match only prefixes, so other interfaces that
-# begin alike, such as br-ex, are dropped by name first.
-interfaces() {
+# Docker names the bridge of a network br- and twelve hexadecimal digits. Prints the other interfaces that begin alike, such as br-ex.
+present_lookalikes() {
   for path in /sys/class/net/br-[0-9a-f]*; do
     name=${path##*/}
-    if [ ! -e "$path" ] || [ "$name" = "$bridge" ]; then continue; fi
+    [ -e "$path" ] || continue
     case ${#name}:${name#br-} in 15:*[!0-9a-f]*) ;; 15:*) continue ;; esac
-    echo "drop $name"
+    echo "$name"
   done
+}
+
+# At boot, the rules are set before the network manager creates these interfaces again.
+former_lookalikes() { grep -sx 'br-[0-9a-f][A-Za-z0-9_.-]\{0,11\}' "$lookalikes_file" || true; }
+
+# Prints a verdict and an interface on each line; + stands for any ending. Packet filters match only prefixes, so the lookalikes are
+# dropped by name first.
+interfaces() {
+  { present_lookalikes && former_lookalikes; } | sort -u | grep -vxF -e "$bridge" | sed 's/^/drop /'
   printf 'accept %s\n' lo "$bridge" "$gateway_bridge"
   printf 'accept br-%s+\n' 0 1 2 3 4 5 6 7 8 9 a b c d e f
 }

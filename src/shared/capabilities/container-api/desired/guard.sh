@@ -5,17 +5,27 @@
 #   consul-api-guard.sh            set the rules
 #   consul-api-guard.sh --check    exit with 0 if they are set
 #   consul-api-guard.sh --watch    set them again whenever they are gone
+#   consul-api-guard.sh --queue    wait until the host's firewalls have started
 #   consul-api-guard.sh --wait     wait until --watch protects them from a reload of the firewall
 #   consul-api-guard.sh --remove   remove them
 
-: "${watch_seconds:?}" "${guards_api?}"
+: "${watch_seconds:?}" "${guards_api?}" "${lookalikes_file:?}"
 export LC_ALL=C
 
 guard_is_set() { { [ -z "$guards_api" ] || api_is_set; } && { ! has_private_ports || private_is_set; }; }
 
+# Prints the interfaces to remember: the present ones first, and only plain names.
+lookalikes_to_keep() { { present_lookalikes && former_lookalikes; } | grep -x '[A-Za-z0-9_.-]*' | awk '!seen[$0]++' | head -n 32; }
+
+remember_lookalikes() {
+  [ "$(lookalikes_to_keep)" = "$(former_lookalikes)" ] || write_file "$lookalikes_file" lookalikes_to_keep ||
+    warn "Cannot write $lookalikes_file."
+}
+
 # One kind of rules is set even if the other fails.
 guard_set() {
   failed=0
+  remember_lookalikes
   if [ -n "$guards_api" ]; then api_set; else api_remove; fi || failed=1
   if has_private_ports; then private_set; else private_remove; fi || failed=1
   return $failed
@@ -43,10 +53,11 @@ case ${1:-} in
     keep_second_copy &
     keep_rules
     ;;
+  --queue) await_firewalls ;;
   --wait) await_copy ;;
-  --remove) api_remove && private_remove ;;
+  --remove) guard_remove ;;
   *)
-    warn "usage: $0 [--check | --watch | --wait | --remove]"
+    warn "usage: $0 [--check | --watch | --queue | --wait | --remove]"
     exit 2
     ;;
 esac

@@ -12,9 +12,10 @@ import type { DesiredFile, GuardSettings } from '../../../desired/types.js';
 import { GATEWAY_BRIDGE } from '../../../shell/bridge-rules.js';
 import { assignments, type ProgramValues, programText } from '../../../shell/program.js';
 import { commandLine } from '../../../shell/quote.js';
-import { unitQuote } from '../../../shell/systemd.js';
+import { SYSTEMD_LIST, unitQuote } from '../../../shell/systemd.js';
 import GUARD from './guard.sh?raw';
 import HOLD from './guard-hold.sh?raw';
+import ORDER from './guard-order.sh?raw';
 import PRIVATE from './guard-private.sh?raw';
 import RULES from './guard-rules.sh?raw';
 
@@ -22,6 +23,8 @@ export const GUARD_SCRIPT = 'consul-api-guard.sh';
 
 /** Interval at which the service checks the rules. */
 export const WATCH_SECONDS = 5;
+
+const DHCPV6_CLIENT_PORT = 546;
 
 export interface GuardLayout {
   /** Name of the API's nftables table, or of its iptables chain. */
@@ -76,6 +79,8 @@ const valuesOf = (guard: string, { bridge, api, private: rules }: GuardSettings)
   bridge,
   gateway_bridge: GATEWAY_BRIDGE,
   api_port: API_PORT,
+  lookalikes_file: `/var/lib/${guard.replace(/^raftyard_(api_)?/, 'raftyard-bridges-')}`,
+  dhcpv6_port: DHCPV6_CLIENT_PORT,
   guards_api: api ? 'yes' : '',
   private: privateTableOf(guard),
   ...Object.fromEntries(
@@ -90,35 +95,36 @@ const valuesOf = (guard: string, { bridge, api, private: rules }: GuardSettings)
 export const guardFunctions = (guard: string, settings: GuardSettings): string =>
   assignments(valuesOf(guard, settings)) + RULES + PRIVATE + HOLD;
 
-const FIREWALLS =
-  'firewalld.service ufw.service nftables.service iptables.service netfilter-persistent.service';
 const DOCKER = 'docker.service snap.docker.dockerd.service';
 
-const BEFORE_DOCKER = `Description=Keep other machines from Consul's HTTP API on Docker's bridge
-After=network-online.target remote-fs.target
-After=${FIREWALLS}
+/** Not after remote-fs.target, because a container of this host may serve one of those file systems. */
+const beforeDocker = (
+  script: string,
+): string => `Description=Keep other machines from Consul's HTTP API on Docker's bridge
+RequiresMountsFor=${unitQuote(script)}
 Before=${DOCKER}`;
 
 /** A program of the host can listen on a private port, so these rules precede the network, and the service runs until the very end. */
 const BEFORE_NETWORK = `Description=Keep other machines from the private ports of a Consul cluster
 DefaultDependencies=no
 After=local-fs.target systemd-modules-load.service
-After=${FIREWALLS}
 Wants=network-pre.target
 Before=network-pre.target ${DOCKER}`;
 
 /**
  * Returns the service. It sets the rules before Docker starts, and then watches them: firewalld flushes iptables when it reloads or stops,
  * and nftables.service every table, without an event to wait for. Stopping it leaves the rules, because the agent may keep running.
+ * It names no firewall, whose own order could close a cycle; `--queue` waits for them instead.
  */
 function serviceOf({ script }: GuardLayout, hasPrivate: boolean): string {
   const run = `/bin/sh ${unitQuote(script)}`;
   const wait = hasPrivate ? `\nExecStartPost=${run} --wait` : '';
   return `# Written by Raftyard.
 [Unit]
-${hasPrivate ? BEFORE_NETWORK : BEFORE_DOCKER}
+${hasPrivate ? BEFORE_NETWORK : beforeDocker(script)}
 
 [Service]
+ExecStartPre=-${run} --queue
 ExecStartPre=${run}
 ExecStart=${run} --watch${wait}
 Restart=always
@@ -134,9 +140,13 @@ export function guardFiles(
   places: GuardLayout,
   settings: GuardSettings,
 ): readonly [script: DesiredFile, service: DesiredFile] {
-  const values = { ...valuesOf(places.name, settings), watch_seconds: WATCH_SECONDS };
+  const values = { ...valuesOf(places.name, settings), watch_seconds: WATCH_SECONDS, unit: places.unit };
   return [
-    { path: places.script, mode: 0o755, content: programText(GUARD, values, [RULES, PRIVATE, HOLD]) },
+    {
+      path: places.script,
+      mode: 0o755,
+      content: programText(GUARD, values, [RULES, PRIVATE, HOLD, SYSTEMD_LIST, ORDER]),
+    },
     { path: places.service, mode: 0o644, content: serviceOf(places, settings.private !== undefined) },
   ];
 }

@@ -4,6 +4,7 @@ import { API_PORT } from '../../../consul/index.js';
 import type { GuardSettings } from '../../../desired/types.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import { firstOf, joinReasons, type Message, msg } from '../../../text/index.js';
+import { equal } from '../../../topology/compare.js';
 import { subtractPorts } from '../../../values/index.js';
 import { installedOn } from './private-rules.js';
 
@@ -29,7 +30,11 @@ export function effectOf({ api, private: rules }: Omit<GuardSettings, 'bridge'>)
 }
 
 /** Returns what a guard does otherwise than a wanted one. */
-export function differenceOf(had: Omit<GuardSettings, 'bridge'>, wanted: GuardSettings): Message {
+export function differenceOf(
+  had: Omit<GuardSettings, 'bridge'>,
+  wanted: GuardSettings,
+  ifNone = effectOf(had),
+): Message {
   const [from, to] = [portsOf(had.private), portsOf(wanted.private)];
   const [admits, willAdmit] = [had.private?.admitted ?? [], wanted.private?.admitted ?? []];
   const parts = [
@@ -38,7 +43,7 @@ export function differenceOf(had: Omit<GuardSettings, 'bridge'>, wanted: GuardSe
     named(without(willAdmit, admits), (addresses) => msg`not admitted: ${addresses}`),
     named(without(admits, willAdmit), (addresses) => msg`still admitted: ${addresses}`),
   ].flat();
-  return parts.length === 0 ? effectOf(had) : msg`${joinReasons(parts)}`;
+  return parts.length === 0 ? ifNone : msg`${joinReasons(parts)}`;
 }
 
 /** Returns how a host's guard differs from a wanted one. */
@@ -53,7 +58,12 @@ export function stateOfGuard(facts: ReachableFacts, wanted: GuardSettings, isOut
   if (missing.length > 0) return msg`${joinReasons(missing)}`;
   if (installed !== undefined && watched !== true)
     return msg`the rules for the private ports may not persist`;
-  if (installed !== undefined) return differenceOf({ api: installed.api, private: installed }, wanted);
+  if (installed !== undefined) {
+    const isUpdate =
+      isOutdated && installed.api === wanted.api && equal(installed.bridges, wanted.private?.bridges);
+    const update = isUpdate ? msg`another version of the script keeps the ports private` : undefined;
+    return differenceOf({ api: installed.api, private: installed }, wanted, update);
+  }
   if (wanted.private !== undefined) return msg`no port is private`;
   return isOutdated && watched === true
     ? msg`another version of the script keeps the drop rule for port ${API_PORT}`
