@@ -234,6 +234,8 @@ export interface DesiredNode {
 export interface DesiredPrivatePorts {
   /** The interface of Docker's default bridge. */
   readonly bridge: string;
+  /** As the document lists them. */
+  readonly entries: readonly string[];
   /** The agent's ports; empty if they are not private. */
   readonly consul: readonly string[];
   /** The user's ports. */

@@ -26,6 +26,7 @@ const TRANSIENT: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'containers-blocked',
   'host-unreachable',
   'private-ports',
+  'private-tunnel-closed',
   'image-unavailable',
   'work-unfinished',
   // Releases gave this another severity.

@@ -54,8 +54,10 @@ function relevant(facts: HostFacts): unknown {
     firewall: { ...facts.firewall, lookalikes: undefined },
     dns: facts.dns === undefined ? null : relevantDns(facts.dns, busyWith(facts).length > 0),
     ...(facts.containerApi === undefined ? {} : { containerApi }),
-    // Containers come and go.
-    ...(privatePorts && { privatePorts: { ...privatePorts, published: undefined } }),
+    // Containers and sockets come and go, and another computer may apply the plan.
+    ...(privatePorts && {
+      privatePorts: { ...privatePorts, published: undefined, tunnels: undefined, loginFrom: undefined },
+    }),
     workdir: {
       exists: facts.workdir.exists,
       files: facts.workdir.files,

@@ -5,7 +5,7 @@ import type { PrivateRules } from '../../../src/shared/desired/types.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import { exportTopology } from '../../../src/shared/export/index.js';
 import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
-import type { PrivatePortFacts } from '../../../src/shared/plan/capability-data/container-api.js';
+import type { PrivatePortFacts, Tunnel } from '../../../src/shared/plan/capability-data/container-api.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
@@ -136,6 +136,21 @@ describe('in a plan', () => {
     expect(english(step?.before ?? '')).toBe('not private: 5432; still private: 6379');
   });
 
+  it('call another version of the script an update, which needs no trial', () => {
+    const facts = onEach(applied(), (host) => {
+      const files = host.workdir.files.map((file) =>
+        file.path === places.script ? { ...file, sha256: sha256Hex('earlier') } : file,
+      );
+      return { ...host, workdir: { ...host.workdir, files } };
+    });
+    const plan = planApply(closed, facts);
+    expect(stepsOfKind(plan, 'api-guard').map(({ before }) => english(before))).toEqual(
+      Array(3).fill('another version of the script keeps the ports private'),
+    );
+    expect(written(plan, 'consul_ports')).toEqual(['8300-8302 8600']);
+    expect(stepsOfKind(plan, 'private-trial', 'container-replace', 'container-restart')).toEqual([]);
+  });
+
   it('name the API’s drop rule too if both are missing', () => {
     const facts = applied({ state: 'missing', installed: { ...RULES, api: true } });
     const [step] = stepsOfKind(planApply({ ...closed, api: 'containers' }, facts), 'api-guard');
@@ -223,6 +238,64 @@ describe('in a plan', () => {
     ['a used port that opens', consulOnly, applied(REDIS), ['confirm private-opened']],
   ])('report %s', (_, topology, facts, expected) => {
     expect(issuesOf(planApply(topology, facts))).toEqual(expected);
+  });
+
+  describe('with a tunnel', () => {
+    const wide = { ...open, privatePorts: ['consul', '1024-65535'] };
+    const unused: Tunnel = { name: 'wg0', ports: [51_820], exact: true, networks: ['10.8.0.1/24'] };
+    const wg0: Tunnel = { ...unused, carries: 'login' };
+    const unsure: Tunnel = { ...wg0, ports: [1194, 51_820], exact: false };
+    const installed = { ...RULES, ports: ['1024-65535'], api: false };
+    const ofTunnels = (topology: Topology, facts: Facts) =>
+      planApply(topology, facts).issues.filter(({ code }) => code.startsWith('private-tunnel'));
+    const byHost = (found: Record<string, Partial<PrivatePortFacts>>): Facts =>
+      onEach(running, (host) => withGuard(running, found[host.host])[host.host] ?? host);
+
+    // biome-ignore format: one case per line
+    it.each<[string, Partial<PrivatePortFacts>, string[]]>([
+      ['refuse that of the login', { tunnels: [wg0] }, ['blocker private-tunnel']],
+      ['refuse that of the members', { tunnels: [{ ...wg0, carries: 'members' }] }, ['blocker private-tunnel']],
+      ['refuse it beside other private ports', { tunnels: [wg0], installed: { ...RULES, api: false } }, ['blocker private-tunnel']],
+      ['accept one that neither uses', { tunnels: [unused] }, []],
+      ['accept one outside the range', { tunnels: [{ ...wg0, ports: [443] }] }, []],
+      ['ask about candidates', { tunnels: [unsure] }, ['confirm private-tunnel-unknown']],
+      ['ask if its use is unknown', { tunnels: [{ ...wg0, carries: 'unknown' }] }, ['confirm private-tunnel-unknown']],
+      ['ask about a further candidate', { tunnels: [unsure], installed: { ...installed, ports: ['1194'] } }, ['confirm private-tunnel-unknown']],
+      ['only warn of a port that is private already', { tunnels: [wg0], installed }, ['warning private-tunnel-closed']],
+      ['only warn of such candidates', { tunnels: [unsure], installed }, ['warning private-tunnel-closed']],
+    ])('%s', (_, docker01, expected) => {
+      expect(ofTunnels(wide, byHost({ docker01 })).map(({ severity, code }) => `${severity} ${code}`)).toEqual(expected);
+    });
+
+    it('refuse that of a jump host, through which it reaches another host', () => {
+      const facts = byHost({ docker01: { tunnels: [unused] }, docker02: { loginFrom: '10.8.0.1' } });
+      expect(ofTunnels(wide, facts)).toMatchObject([{ severity: 'blocker', host: 'docker01' }]);
+    });
+
+    it('print entries that every host accepts', () => {
+      const facts = byHost({
+        docker01: { tunnels: [wg0] },
+        docker02: { tunnels: [{ ...wg0, ports: [4789] }] },
+        docker03: { tunnels: [unsure] },
+      });
+      const issues = ofTunnels(wide, facts);
+      const [first, second, asked] = issues.map(
+        ({ hint }) => /privatePorts: \[(.*)\]$/.exec(english(hint ?? ''))?.[1],
+      );
+      expect([first, second]).toEqual(Array(2).fill('consul, 1024-4788, 4790-51819, 51821-65535'));
+      expect(english(issues[2]?.message ?? '')).toMatch(/would become private: 1194, 51820$/);
+      expect(ofTunnels({ ...open, privatePorts: asked?.split(', ') ?? wide.privatePorts }, facts)).toEqual(
+        [],
+      );
+    });
+
+    it('keep a saved plan valid for a login from another address', () => {
+      const idOf = (found: Partial<PrivatePortFacts>): string =>
+        planApply(closed, withGuard(running, found)).id;
+      expect(idOf({ loginFrom: '10.8.0.2', tunnels: [wg0] })).toBe(
+        idOf({ loginFrom: '203.0.113.9', tunnels: [unused] }),
+      );
+    });
   });
 
   it.each([

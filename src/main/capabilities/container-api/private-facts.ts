@@ -5,14 +5,16 @@ import { PRIVATE_LISTS } from '../../../shared/capabilities/container-api/desire
 import { cleanField } from '../../../shared/clean.js';
 import type { PrivatePortFacts } from '../../../shared/plan/capability-data/container-api.js';
 import { GATEWAY_BRIDGE } from '../../../shared/shell/bridge-rules.js';
+import { allNodes, wanAddress } from '../../../shared/topology/create.js';
 import { defined } from '../../../shared/values/defined.js';
 import { canonicalNetwork, isIpAddress, portRange } from '../../../shared/values/index.js';
 import type { Engine } from '../../engine/preflight/docker.js';
 import { nameOf } from '../../host/docker/name.js';
-import type { Sections } from '../../host/script-sections.js';
+import { type Sections, sections } from '../../host/script-sections.js';
 import { eachContainer } from '../../probes/container/each-container.js';
 import { namedBridges } from '../../probes/own-host.js';
-import { readSshPort } from '../../probes/ssh-port.js';
+import { readSshLogin } from '../../probes/ssh-port.js';
+import { parseTunnels, TUNNELS_SCRIPT } from '../../probes/tunnels.js';
 import type { InspectedHost } from '../contract.js';
 
 const LISTS = Object.values(PRIVATE_LISTS);
@@ -79,20 +81,62 @@ async function publishedOn(engine: Engine): Promise<NonNullable<PrivatePortFacts
   return all.filter(({ ports }) => ports.length > 0);
 }
 
+/** Reads what a private port must not close: the port of this login, and the tunnels. */
+async function waysIn({
+  connection,
+  topology,
+  facts,
+  output,
+  engine,
+  options,
+}: InspectedHost): Promise<Pick<PrivatePortFacts, 'sshPort' | 'loginFrom' | 'tunnels'>> {
+  const [login, containers = []] = await Promise.all([
+    readSshLogin(connection, options),
+    engine?.containers(),
+  ]);
+  const { host } = connection;
+  // Preflight has the routes to the advertise addresses.
+  const overWan = allNodes(topology).flatMap((placed) =>
+    placed.node.role === 'server' && topology.datacenters.length > 1 ? wanAddress(placed.host) : [],
+  );
+  const { client = '', clientPort = 0, server = '' } = login ?? {};
+  const { stdout } = await connection.script(
+    TUNNELS_SCRIPT,
+    [client, String(clientPort), server, ...overWan.filter(isIpAddress)],
+    {
+      ...options,
+      root: 'if-possible',
+    },
+  );
+  const tunnels = parseTunnels(sections(stdout), {
+    login,
+    advertised: [host.advertise, wanAddress(host)],
+    addresses: output.get('addr') ?? [],
+    routes: output.get('route') ?? [],
+    listeners: facts.listeners,
+    containers,
+  });
+  return defined({
+    sshPort: login?.port,
+    loginFrom: client || undefined,
+    tunnels: tunnels.length > 0 ? tunnels : undefined,
+  });
+}
+
 /** Returns undefined if neither the document nor the host has private ports. @param all the output of {@link PRIVATE_SCRIPT} */
 export async function privatePortFacts(
   inspection: InspectedHost,
   all: Sections,
   networks: readonly Docker.NetworkInspectInfo[],
 ): Promise<PrivatePortFacts | undefined> {
-  const { connection, topology, node, engine, options } = inspection;
+  const { topology, node, engine } = inspection;
   const script = scriptFacts(all);
   if (topology.privatePorts === undefined && (script.installed ?? script.foreign) === undefined)
     return undefined;
   const wantsPorts = (node?.privatePorts?.ports.length ?? 0) > 0;
   const hasPorts = wantsPorts || (script.installed?.ports.length ?? 0) > 0;
-  const [sshPort, published] = await Promise.all([
-    wantsPorts ? readSshPort(connection, options) : undefined,
+  const [ways, published] = await Promise.all([
+    wantsPorts ? waysIn(inspection) : undefined,
     hasPorts && engine !== undefined ? publishedOn(engine) : undefined,
   ]);
   const state = all.get('private')?.at(-1);
@@ -102,6 +146,7 @@ export async function privatePortFacts(
     bridges: namedBridges(networks.filter(({ Name }) => Name !== 'bridge')).filter(
       (name) => name !== GATEWAY_BRIDGE && isInterface(name),
     ),
-    ...defined({ sshPort, published }),
+    ...ways,
+    ...defined({ published }),
   };
 }

@@ -31,8 +31,24 @@ export interface PrivatePortFacts {
   readonly bridges: readonly string[];
   /** The port at which sshd accepted this login; read only for a user's ports. */
   readonly sshPort?: number;
+  /** The address from which this login comes; read only for a user's ports. */
+  readonly loginFrom?: string;
+  /** Read only for a user's ports; absent if the host has none. */
+  readonly tunnels?: readonly Tunnel[];
   /** The ports that containers publish, also stopped ones; read only for a user's ports. */
   readonly published?: readonly { readonly container: string; readonly ports: readonly string[] }[];
+}
+
+export interface Tunnel {
+  /** Its interface, or the container or program that relays the login. */
+  readonly name: string;
+  /** The ports at which it receives packets. Unless `exact`, these are candidates. */
+  readonly ports: readonly number[];
+  readonly exact: boolean;
+  /** Absent if neither the login to this host nor the members' traffic runs through it. */
+  readonly carries?: 'login' | 'members' | 'unknown';
+  /** The addresses and networks inside it. */
+  readonly networks: readonly string[];
 }
 
 /** Changes that a host's guard needs. */
@@ -91,5 +107,8 @@ export type ContainerApiIssueCode =
   | 'private-ports'
   | 'private-routed'
   | 'private-ssh-port'
+  | 'private-tunnel'
+  | 'private-tunnel-closed'
+  | 'private-tunnel-unknown'
   | 'private-unguarded'
   | 'private-waits';

@@ -47,6 +47,7 @@ export function desiredPrivatePorts({ topology, host, family, found }: Placement
   const consul = hasConsul ? [...new Set([...AGENT_PORTS, ...otherDns])] : [];
   return {
     bridge: bridgeOn(host, found),
+    entries,
     consul,
     ports: subtractPorts(entries, consul),
     ...clusterOf(topology),

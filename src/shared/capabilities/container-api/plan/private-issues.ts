@@ -9,6 +9,7 @@ import { coversPort, isLoopback, isPrivateAddress, subtractPorts } from '../../.
 import type { PlannedHost } from '../../contract/plan.js';
 import { guardLayout, removalCommands, WATCH_SECONDS } from '../desired/guard.js';
 import { installedOn, lastRules, obstacleOn } from './private-rules.js';
+import { tunnelIssues } from './tunnel-issues.js';
 
 type Finding = Omit<PlanIssue, 'host'>;
 
@@ -154,6 +155,7 @@ function findings(input: PlannedHost): readonly (Finding | undefined)[] {
   }
   return [
     sshPort(facts, [...rules.consul, ...rules.ports]) ?? closing(facts, rules),
+    ...tunnelIssues(input),
     opening(facts, rules),
     toNetworks(facts, rules),
     routed(facts, rules, wanted.bridge),

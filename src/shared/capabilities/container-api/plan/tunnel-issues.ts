@@ -1,0 +1,73 @@
+/** Keeps `privatePorts` from closing a tunnel that the SSH logins or the members need. Pure. */
+
+import { oncePer } from '../../../memo.js';
+import type { Tunnel } from '../../../plan/capability-data/container-api.js';
+import type { Facts, ReachableFacts } from '../../../plan/facts.js';
+import type { PlanIssue } from '../../../plan/types.js';
+import { type Message, msg } from '../../../text/index.js';
+import { CONSUL_ENTRY } from '../../../topology/private-ports.js';
+import { coversPort, insideOf, subtractPorts } from '../../../values/index.js';
+import type { PlannedHost } from '../../contract/plan.js';
+import { installedOn } from './private-rules.js';
+
+/** Returns the needed tunnels by host. The login to one host may also pass a tunnel of another, such as its jump host or gateway. */
+const neededIn = oncePer((all: Facts): ReadonlyMap<string, readonly Tunnel[]> => {
+  const hosts = Object.values(all).flatMap((facts) =>
+    facts.reachable ? { host: facts.host, ...facts.containerApi?.private } : [],
+  );
+  const clients = [...new Set(hosts.flatMap(({ loginFrom }) => loginFrom ?? []))];
+  const needed = (tunnel: Tunnel): Tunnel[] => {
+    if (clients.some(insideOf(tunnel.networks))) return [{ ...tunnel, carries: 'login' }];
+    return tunnel.carries === undefined ? [] : [tunnel];
+  };
+  return new Map(hosts.map(({ host, tunnels = [] }) => [host, tunnels.flatMap(needed)]));
+});
+
+const isCertain = ({ exact, carries }: Tunnel): boolean => exact && carries !== 'unknown';
+
+function useOf({ name, carries }: Tunnel): Message {
+  if (carries === 'login') return msg`The SSH login runs through ${name}`;
+  return carries === 'members'
+    ? msg`The members’ traffic runs through ${name}`
+    : msg`Could not read whether the SSH login or the members’ traffic runs through a tunnel`;
+}
+
+/** The entries apply to all hosts, so the hint leaves out the ports of every host's tunnels. */
+function hintFor(entries: readonly string[], all: Facts, withCandidates: boolean): Message {
+  const tunnels = [...neededIn(all).values()].flat().filter((one) => withCandidates || isCertain(one));
+  const open = [...new Set(tunnels.flatMap(({ ports }) => ports))].map(String);
+  const left = entries.flatMap((entry) => (entry === CONSUL_ENTRY ? entry : subtractPorts([entry], open)));
+  return msg`To keep the tunnel open, list only these in privatePorts: ${`[${left.join(', ')}]`}`;
+}
+
+const withPrograms = ({ listeners }: ReachableFacts, ports: readonly number[]): string[] =>
+  ports.map((port) => {
+    const process = listeners.find((one) => one.port === port)?.process;
+    return process === undefined ? String(port) : `${process} (${port})`;
+  });
+
+/** Refuses a tunnel's port that would become private, or asks if it is one of several. One that is private already is only a warning. */
+export function tunnelIssues({ node, facts, all }: PlannedHost): Omit<PlanIssue, 'host'>[] {
+  const { ports: wanted = [], entries = [] } = node.privatePorts ?? {};
+  const installed = installedOn(facts)?.ports ?? [];
+  return (neededIn(all).get(node.host) ?? []).flatMap((tunnel): Omit<PlanIssue, 'host'>[] => {
+    const closed = tunnel.ports.filter((port) => coversPort(wanted, port));
+    if (closed.length === 0) return [];
+    const closing = closed.filter((port) => !coversPort(installed, port));
+    const certain = isCertain(tunnel);
+    const use = useOf(tunnel);
+    const hint = hintFor(entries, all, !certain);
+    if (closing.length === 0) {
+      const message = certain
+        ? msg`${use}. The tunnel may stop working at any time, because its port is private: ${closed.map(String)}`
+        : msg`${use}. The tunnel may need one of these ports, which are private: ${withPrograms(facts, closed)}`;
+      return [{ severity: 'warning', code: 'private-tunnel-closed', message, hint }];
+    }
+    const message = certain
+      ? msg`${use}. The tunnel’s port cannot be private: ${closing.map(String)}`
+      : msg`${use}. The tunnel may need one of these ports, which would become private: ${withPrograms(facts, closing)}`;
+    return certain
+      ? [{ severity: 'blocker', code: 'private-tunnel', message, hint }]
+      : [{ severity: 'confirm', code: 'private-tunnel-unknown', message, hint }];
+  });
+}
