@@ -225,6 +225,7 @@ describe('in a plan', () => {
   // biome-ignore format: one case per line
   it.each<[string, Topology, Facts, string[]]>([
     ['a container on a port', closed, withGuard(running, REDIS), ['warning private-ports']],
+    ['no client of DHCPv6', { ...open, privatePorts: ['500-600'] }, withGuard(running, {}, { listeners: [{ protocol: 'udp', address: 'fe80::1', port: 546 }] }), []],
     ['a second sshd', closed, withGuard(running, {}, { listeners: [sshd] }), ['blocker private-ssh-port']],
     ['a forwarded login', closed, withGuard(running, { sshPort: 6379 }), ['blocker private-ssh-port']],
     ['no packet filter', closed, withGuard(running, { state: 'impossible' }), ['blocker private-unguarded']],
@@ -267,9 +268,16 @@ describe('in a plan', () => {
       expect(ofTunnels(wide, byHost({ docker01 })).map(({ severity, code }) => `${severity} ${code}`)).toEqual(expected);
     });
 
-    it('refuse that of a jump host, through which it reaches another host', () => {
-      const facts = byHost({ docker01: { tunnels: [unused] }, docker02: { loginFrom: '10.8.0.1' } });
-      expect(ofTunnels(wide, facts)).toMatchObject([{ severity: 'blocker', host: 'docker01' }]);
+    it.each([
+      ['its own end, as from a jump host', '10.8.0.1', ['blocker docker01']],
+      ['its network, for which it may be the gateway', '10.8.0.7', ['confirm docker01']],
+      ['elsewhere', '203.0.113.9', []],
+    ])('consider a login to another host that comes from %s', (_, loginFrom, expected) => {
+      const end = { interface: 'wg0', address: '10.8.0.1', private: true };
+      const facts = onEach(byHost({ docker01: { tunnels: [unused] }, docker02: { loginFrom } }), (host) =>
+        host.host === 'docker01' ? { ...host, addresses: [...host.addresses, end] } : host,
+      );
+      expect(ofTunnels(wide, facts).map(({ severity, host }) => `${severity} ${host}`)).toEqual(expected);
     });
 
     it('print entries that every host accepts', () => {

@@ -24,7 +24,7 @@ export const GUARD_SCRIPT = 'consul-api-guard.sh';
 /** Interval at which the service checks the rules. */
 export const WATCH_SECONDS = 5;
 
-const DHCPV6_CLIENT_PORT = 546;
+export const DHCPV6_CLIENT_PORT = 546;
 
 export interface GuardLayout {
   /** Name of the API's nftables table, or of its iptables chain. */
@@ -98,9 +98,8 @@ export const guardFunctions = (guard: string, settings: GuardSettings): string =
 const DOCKER = 'docker.service snap.docker.dockerd.service';
 
 /** Not after remote-fs.target, because a container of this host may serve one of those file systems. */
-const beforeDocker = (
-  script: string,
-): string => `Description=Keep other machines from Consul's HTTP API on Docker's bridge
+const beforeDocker = (script: string): string =>
+  `Description=Keep other machines from Consul's HTTP API on Docker's bridge
 RequiresMountsFor=${unitQuote(script)}
 Before=${DOCKER}`;
 

@@ -7,7 +7,7 @@ import { isGeneratedBridge } from '../../../shell/bridge-rules.js';
 import { firstOf, type Message, msg } from '../../../text/index.js';
 import { coversPort, isLoopback, isPrivateAddress, subtractPorts } from '../../../values/index.js';
 import type { PlannedHost } from '../../contract/plan.js';
-import { guardLayout, removalCommands, WATCH_SECONDS } from '../desired/guard.js';
+import { DHCPV6_CLIENT_PORT, guardLayout, removalCommands, WATCH_SECONDS } from '../desired/guard.js';
 import { installedOn, lastRules, obstacleOn } from './private-rules.js';
 import { tunnelIssues } from './tunnel-issues.js';
 
@@ -18,13 +18,14 @@ const SHOWN = 10;
 const outward = ({ listeners }: ReachableFacts): ListenerFacts[] =>
   listeners.filter(({ address }) => !isLoopback(address));
 
-/** Returns the containers and programs that use some of these ports, each with its port. The agent does not count. */
+/** Returns the containers and programs that use some of these ports, each with its port. The agent and DHCPv6 do not count. */
 export function usersOf(facts: ReachableFacts, entries: readonly string[]): string[] {
   const overlaps = (entry: string): boolean => subtractPorts([entry], entries).join() !== entry;
   const containers = (facts.containerApi?.private?.published ?? []).flatMap(({ container, ports }) =>
     ports.filter(overlaps).map((port) => `${container} (${port})`),
   );
   const programs = outward(facts)
+    .filter(({ protocol, port }) => protocol !== 'udp' || port !== DHCPV6_CLIENT_PORT)
     .filter(
       ({ port, process = '' }) =>
         coversPort(entries, port) && !['consul', 'docker-proxy', 'dockerd'].includes(process),

@@ -6,21 +6,30 @@ import type { Facts, ReachableFacts } from '../../../plan/facts.js';
 import type { PlanIssue } from '../../../plan/types.js';
 import { type Message, msg } from '../../../text/index.js';
 import { CONSUL_ENTRY } from '../../../topology/private-ports.js';
-import { coversPort, insideOf, subtractPorts } from '../../../values/index.js';
+import { coversPort, insideOf, sameAddress, subtractPorts } from '../../../values/index.js';
 import type { PlannedHost } from '../../contract/plan.js';
 import { installedOn } from './private-rules.js';
 
-/** Returns the needed tunnels by host. The login to one host may also pass a tunnel of another, such as its jump host or gateway. */
+/** The login to another host passes a tunnel if it comes from this host's end, as through a jump host, and may if it comes from inside. */
+function neededOn(
+  { host, addresses, containerApi }: ReachableFacts,
+  hosts: readonly ReachableFacts[],
+): Tunnel[] {
+  return (containerApi?.private?.tunnels ?? []).flatMap((tunnel): Tunnel[] => {
+    if (tunnel.carries === 'login' || tunnel.carries === 'members') return [tunnel];
+    const inside = hosts
+      .flatMap((other) => (other.host === host ? [] : (other.containerApi?.private?.loginFrom ?? [])))
+      .filter(insideOf(tunnel.networks));
+    if (inside.some((client) => addresses.some(({ address }) => sameAddress(address, client))))
+      return [{ ...tunnel, carries: 'login' }];
+    return inside.length > 0 || tunnel.carries === 'unknown' ? [{ ...tunnel, carries: 'unknown' }] : [];
+  });
+}
+
+/** Returns the needed tunnels by host. */
 const neededIn = oncePer((all: Facts): ReadonlyMap<string, readonly Tunnel[]> => {
-  const hosts = Object.values(all).flatMap((facts) =>
-    facts.reachable ? { host: facts.host, ...facts.containerApi?.private } : [],
-  );
-  const clients = [...new Set(hosts.flatMap(({ loginFrom }) => loginFrom ?? []))];
-  const needed = (tunnel: Tunnel): Tunnel[] => {
-    if (clients.some(insideOf(tunnel.networks))) return [{ ...tunnel, carries: 'login' }];
-    return tunnel.carries === undefined ? [] : [tunnel];
-  };
-  return new Map(hosts.map(({ host, tunnels = [] }) => [host, tunnels.flatMap(needed)]));
+  const hosts = Object.values(all).filter((facts) => facts.reachable);
+  return new Map(hosts.map((facts) => [facts.host, neededOn(facts, hosts)]));
 });
 
 const isCertain = ({ exact, carries }: Tunnel): boolean => exact && carries !== 'unknown';
@@ -29,7 +38,7 @@ function useOf({ name, carries }: Tunnel): Message {
   if (carries === 'login') return msg`The SSH login runs through ${name}`;
   return carries === 'members'
     ? msg`The members’ traffic runs through ${name}`
-    : msg`Could not read whether the SSH login or the members’ traffic runs through a tunnel`;
+    : msg`It is unknown whether the SSH login or the members’ traffic runs through a tunnel`;
 }
 
 /** The entries apply to all hosts, so the hint leaves out the ports of every host's tunnels. */
