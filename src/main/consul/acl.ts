@@ -73,6 +73,8 @@ export interface AclApi {
   aclTokenIndex(accessor: string): Promise<number>;
   /** Reads the token used for the request; null if Consul does not know it. */
   aclSelf(): Promise<AclTokenAnswer | null>;
+  /** Returns whether the token used for the request has not changed since its creation, and may not read the agent. */
+  aclSelfIsBlank(): Promise<boolean>;
   aclTokens(from?: OtherDatacenter): Promise<z.output<typeof tokensAnswer>>;
   /** Lists the tokens with their policies, roles and identities. */
   aclTokenLinks(): Promise<z.output<typeof tokenLinksAnswer>>;
@@ -114,6 +116,9 @@ const secretsAnswer = z.array(
 );
 
 const indexAnswer = z.object({ ModifyIndex: z.number() }).transform(({ ModifyIndex }) => ModifyIndex);
+const unchangedAnswer = z
+  .object({ CreateIndex: z.number(), ModifyIndex: z.number() })
+  .transform(({ CreateIndex, ModifyIndex }) => CreateIndex === ModifyIndex);
 const namesAnswer = z.array(z.object({ Name: z.string() }).transform(({ Name }) => Name));
 
 /** Returns the fields for a token's roles and identities. Empty ones are left out, since older versions reject fields that they lack. */
@@ -175,6 +180,10 @@ export function aclMethods({ send, get, put, write, read, refuse }: Requester): 
       if (isMissing(response) || (response.status === 403 && /token does not exist/.test(response.body)))
         return null;
       return response.status === 200 ? read(tokenAnswer, path, response) : refuse(path, response);
+    },
+    async aclSelfIsBlank() {
+      const isUnchanged = await get(unchangedAnswer, OWN_TOKEN);
+      return isUnchanged && (await send('GET', '/v1/agent/self')).status === 403;
     },
     aclTokens: (from) => get(tokensAnswer, `/v1/acl/tokens${datacenterQuery(from)}`),
     aclTokenLinks: () => get(tokenLinksAnswer, '/v1/acl/tokens'),

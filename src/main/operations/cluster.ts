@@ -123,7 +123,7 @@ export class ClusterOperations extends ClusterSession {
     const { topology, change, imageArchive } = agreed;
     const defined = await define(topology, change);
     const begin = async (planned: PlannedChange, { secrets }: Site): Promise<true> => {
-      await this.#makeSecrets(defined, planned, secrets);
+      await this.#begin(defined, planned, secrets);
       await onBegin?.();
       return true;
     };
@@ -151,7 +151,7 @@ export class ClusterOperations extends ClusterSession {
     const defined = await define(topology, change, imageArchive);
     const begin = async (planned: PlannedChange, { secrets }: Site): Promise<boolean> => {
       if (!(await review(planned))) return false;
-      await this.#makeSecrets(defined, planned, secrets);
+      await this.#begin(defined, planned, secrets);
       return true;
     };
     return await this.#runPlan(topology, defined, { imageArchive, begin }, options);
@@ -190,12 +190,13 @@ export class ClusterOperations extends ClusterSession {
   }
 
   /** A plan that is blocked creates no secrets. The runner refuses it before anything is changed. */
-  async #makeSecrets(
+  async #begin(
     { definition }: Defined,
-    { plan, applicable }: PlannedRun,
+    { plan, facts, applicable }: PlannedRun,
     secrets: KeptSecrets,
   ): Promise<void> {
     if (!applicable) return;
+    await definition.begin?.(facts);
     if (secrets) await definition.makeSecrets?.(secrets, plan);
     await this.secrets.announce(secrets);
   }

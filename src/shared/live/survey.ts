@@ -6,6 +6,7 @@ import type { GoneServer } from '../plan/facts.js';
 import { WORK_KINDS, WORK_STATES } from '../plan/open-work/record.js';
 import type { KeyringFacts } from '../plan/security/keyring-types.js';
 import { type FolderFacts, isArchiveName } from '../probes/snapshot-folder.js';
+import type { SnapshotSummary } from '../snapshots/label.js';
 import { msg } from '../text/index.js';
 import {
   date,
@@ -117,6 +118,21 @@ const snapshotFolder = schemaOf<FolderFacts>()(
   }),
 );
 
+const snapshotSummary = schemaOf<SnapshotSummary>()(
+  z.object({
+    datacenter: name,
+    name,
+    takenAt: date,
+    index: number.exactOptional(),
+    servers: names.exactOptional(),
+    stale: flag.exactOptional(),
+    lineage: name.exactOptional(),
+    reason: name.exactOptional(),
+    beforeLoss: z.literal(true).exactOptional(),
+    keyCount: number.exactOptional(),
+  }),
+);
+
 /** What a host reports about itself. */
 const health = z.object({
   vitals: z.object({ clockOffsetMs: time, latencyMs: time, diskFreeBytes: number }),
@@ -131,6 +147,8 @@ const health = z.object({
   folder: snapshotFolder.exactOptional(),
   /** The datacenter that this host records as deployed. */
   datacenter: name.exactOptional(),
+  /** The ID of the deployment that this host records. */
+  lineage: name.exactOptional(),
   /** When the last restore that this host records ended. */
   restoredAt: date.exactOptional(),
   /** The host records a server at an address where the document has none. */
@@ -267,7 +285,16 @@ export const survey = z.object({
   ),
   /** Raftyard's own tokens that Consul rejects, by Raftyard's names for them; those of agents with their nodes. */
   rejectedTokens: reading(
-    list(z.object({ token: name, datacenter: name, node: name.exactOptional() }), MAX_NODES),
+    list(
+      z.object({
+        token: name,
+        datacenter: name,
+        node: name.exactOptional(),
+        /** Only for the management token: the datacenter's ACLs are as Consul creates them. */
+        tokenless: z.literal(true).exactOptional(),
+      }),
+      MAX_NODES,
+    ),
   ),
   /** Revoked tokens that Consul has again; absent if the hosts know of no revocation. */
   revivedTokens: reading(list(z.object({ accessor: name, datacenter: name }), 100_000)).optional(),
@@ -275,8 +302,8 @@ export const survey = z.object({
   serverSets: reading(list(z.object({ datacenter: name, sets: list(serverSet, MAX_SERVERS) }), 100)),
   /** The snapshots on this computer. `backup`: not a safety snapshot. */
   snapshots: reading(list(z.object({ datacenter: name, takenAt: date, backup: flag }), 100_000)),
-  /** The snapshot of each datacenter that a restore would take from this computer. */
-  toRestore: list(z.object({ datacenter: name, name, takenAt: date }), 100).exactOptional(),
+  /** The snapshots on this computer that may be the last ones of lost data. */
+  toRestore: list(snapshotSummary, 100).exactOptional(),
 });
 
 export type UnsyncedCheck = z.output<typeof unsynced>;

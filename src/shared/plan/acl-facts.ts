@@ -31,6 +31,8 @@ export interface AclFacts {
   readonly container: string;
   /** `no-token`: the store has no management token. `rejected`: Consul does not know it. */
   readonly found: TokenFacts | 'no-token' | 'rejected';
+  /** Only if the token is rejected: the ACLs are as Consul creates them. */
+  readonly tokenless?: true;
   /** Collected only if an application loses a service, or has two tokens. */
   readonly registrations?: Registrations;
   /** Collected only while all secrets are being replaced. */

@@ -1,5 +1,4 @@
 /** What tells one snapshot from another, in the same words everywhere. */
-import { groupBy } from '../group-by.js';
 import {
   exactTimeText,
   format,
@@ -31,7 +30,7 @@ export const STALE_NOTE = msg`This snapshot is stale: no leader confirmed it, so
 export const OTHER_CLUSTER_MARK = msg`another cluster{#snapshot}`;
 
 /** A host's clock may be a little ahead of this computer's. */
-const CLOCK_SLACK_MS = 10 * 60_000;
+export const CLOCK_SLACK_MS = 10 * 60_000;
 
 /** Returns whether a wrong clock has dated a snapshot. */
 export const isInFuture = ({ takenAt }: Pick<StoredSnapshot, 'takenAt'>, now: number): boolean =>
@@ -94,14 +93,14 @@ export function snapshotToOffer(snapshots: readonly StoredSnapshot[]): StoredSna
   return own.find(({ stale, reason }) => !stale && reason !== 'before-restore') ?? own[0];
 }
 
-/** Returns the snapshot to offer for each datacenter, without those that are dated in the future. @param snapshots newest first */
-export function snapshotsToRestore(
-  snapshots: readonly StoredSnapshot[],
-  now: number,
-): Pick<StoredSnapshot, 'datacenter' | 'name' | 'takenAt'>[] {
-  const past = snapshots.filter((one) => !isInFuture(one, now));
-  return [...groupBy(past, ({ datacenter }) => datacenter)].flatMap(([datacenter, own]) => {
-    const offered = snapshotToOffer(own);
-    return offered === undefined ? [] : { datacenter, name: offered.name, takenAt: offered.takenAt };
-  });
+/** What the advice after a loss of data knows about a snapshot on this computer. Reports of earlier releases have only the first three. */
+export interface SnapshotSummary
+  extends Pick<
+    StoredSnapshot,
+    'datacenter' | 'name' | 'takenAt' | 'lineage' | 'reason' | 'beforeLoss' | 'keyCount'
+  > {
+  readonly index?: number;
+  /** IDs of its servers. */
+  readonly servers?: readonly string[];
+  readonly stale?: boolean;
 }

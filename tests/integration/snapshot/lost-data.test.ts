@@ -11,6 +11,7 @@ import { afterEarlierSteps, more } from '../steps.js';
 import {
   bareHosts,
   CONSUL,
+  firstNodes,
   rangeDocument,
   rootScript,
   STEADY_LEADER,
@@ -32,7 +33,10 @@ const FOLDER = '/opt/consul/snapshots';
 const RUN_TIMER = "systemctl reset-failed; systemctl start --all 'raftyard-snapshot-*.service'";
 const AGENT = '$(docker ps -aq -f label=raftyard.cluster)';
 const DELETE_DATA = `docker rm -f ${AGENT}; docker volume rm $(docker volume ls -q -f label=raftyard.cluster)`;
-const RESTART_EMPTY = `docker stop -t 1 ${AGENT}; rm -rf /var/lib/docker/volumes/raftyard-*/_data/*; docker start ${AGENT}`;
+const STOP = `docker stop -t 1 ${AGENT}`;
+const START = `docker start ${AGENT}`;
+const DATA = '/var/lib/docker/volumes/raftyard-*/_data';
+const RESTART_EMPTY = `${STOP}; rm -rf ${DATA}/*; ${START}`;
 
 interface Problem {
   readonly code: string;
@@ -40,11 +44,12 @@ interface Problem {
   readonly hint: string;
 }
 
-/** A cluster with a key, a user's token and two names, all of which are in its last daily snapshot. */
-function clusterOf(shape: (all: Topology) => Topology) {
+/** A cluster whose last daily snapshot has a key. With the defaults, it also has a user's token and two names. */
+function clusterOf(shape: (all: Topology) => Topology, { hasDefaults = true } = {}) {
   const computer = new Computer();
   let topology: Topology;
   let token = '';
+  let color = 'blue';
   const on = (host: string, script: string): Promise<string> => rootScript(topology, host, script);
   const servers = (): string[] =>
     topology.datacenters.flatMap(({ nodes }) =>
@@ -65,7 +70,8 @@ function clusterOf(shape: (all: Topology) => Topology) {
   }
 
   async function expectData(): Promise<void> {
-    expect(await request('kv/color?raw')).toBe('blue');
+    expect(await request('kv/color?raw')).toBe(color);
+    if (!hasDefaults) return;
     const names = { web: topology.hosts[0]?.advertise, legacy: '192.0.2.7' };
     for (const [name, address = ''] of Object.entries(names))
       await until(`${name} in a container on another host`, 60_000, async () => {
@@ -79,8 +85,16 @@ function clusterOf(shape: (all: Topology) => Topology) {
     const all = await rangeDocument(STEADY_LEADER, 'op');
     await bareHosts(all);
     topology = shape(all);
-    computer.write(stringify({ ...parse(serialiseTopology(topology)), ...DEFAULTS, dailySnapshots: KEPT }));
+    const settings = { ...(hasDefaults && DEFAULTS), dailySnapshots: KEPT };
+    computer.write(stringify({ ...parse(serialiseTopology(topology)), ...settings }));
     await computer.must('apply', computer.file, '--yes');
+    if (hasDefaults) await addTokenAndNames();
+    // Without these writes, a new cluster would pass the Raft index of this young one within seconds.
+    await request('kv/color?[1-200]', `-X PUT -d ${color}`);
+    await onServers(RUN_TIMER);
+  }, 600_000);
+
+  async function addTokenAndNames(): Promise<void> {
     await on(
       'docker01',
       `docker run -d --init --name web -p 8080:80 -l SERVICE_NAME=web --entrypoint httpd ${CONSUL} -f -p 80`,
@@ -88,13 +102,38 @@ function clusterOf(shape: (all: Topology) => Topology) {
     token = await on('docker01', 'cat /opt/consul/.secret/snapshot-token');
     const management = `-X PUT -d '{"Policies": [{"Name": "global-management"}]}'`;
     token = JSON.parse(await request('acl/token', management)).SecretID;
-    await request('kv/color', '-X PUT -d blue');
     await request(
       'catalog/register',
       `-X PUT -d '{"Node": "old", "Address": "192.0.2.7", "Service": {"Service": "legacy"}}'`,
     );
-    await onServers(RUN_TIMER);
-  }, 600_000);
+  }
+
+  /** Saves a snapshot on this computer as a cron job would, and returns its name. */
+  async function saveHere(): Promise<string> {
+    const { text } = await computer.must('snapshot', 'save', computer.file, '--keep', '7');
+    return /dc1-[\w-]+\.snap/.exec(text)?.[0] ?? '';
+  }
+
+  async function saveNewKeyHere(): Promise<string> {
+    color = `${color}er`;
+    await request('kv/color', `-X PUT -d ${color}`);
+    return await saveHere();
+  }
+
+  /** A server that ran on would give its data back to the others. */
+  async function deleteRaft(): Promise<void> {
+    await onServers(`${STOP}; rm -r ${DATA}/raft`);
+    await onServers(START);
+    await until('a new leader', 60_000, async () => (await request('status/leader')).includes(':8300'));
+  }
+
+  /** Returns the hosts' archive with the highest Raft index. */
+  async function newestOnHosts(): Promise<string> {
+    const last = await onServers(`cd ${FOLDER}; file=$(ls *.snap | tail -n 1)
+      echo $(tar -xzOf $file meta.json | grep -o '"Index":[0-9]*' | cut -d: -f2) $(hostname):$file`);
+    const [newest = ''] = last.sort((a, b) => Number.parseInt(b, 10) - Number.parseInt(a, 10));
+    return newest.split(' ')[1] ?? '';
+  }
 
   /** Returns the commands that `status` advises, once its first problem is the loss. */
   async function advice(): Promise<string[]> {
@@ -108,51 +147,84 @@ function clusterOf(shape: (all: Topology) => Topology) {
     return hint.match(/(?<=\(raftyard )[^)]+/g) ?? [];
   }
 
-  /** @param whileEmpty runs between the two advised commands, and gets the host that has the snapshot */
-  async function expectRecoveryByAdvice(whileEmpty?: (host: string) => Promise<void>): Promise<string> {
-    const advised = await advice();
-    const [newest = ''] = (await onServers(`echo $(hostname):$(cd ${FOLDER}; ls *.snap | tail -n 1)`)).sort(
-      (a, b) => b.slice(-25).localeCompare(a.slice(-25)),
-    );
-    expect(advised).toEqual(['apply --start-empty dc1', `snapshot restore FILE ${newest}`]);
-    const refused = await computer.unlocked('apply', computer.file, '--yes');
-    expect(refused.code).not.toBe(0);
-    expect(refused.text).toContain('blocker data-lost');
-    const { findings } = JSON.parse((await computer.unlocked('doctor', computer.file, '--json')).stdout);
-    expect(findings[0]).toMatchObject({ code: 'data-lost', next: expect.stringContaining(advised[1] ?? '') });
-    const [start = '', restore = ''] = advised;
-    expect(await follow(start)).toContain(restore);
-    await whileEmpty?.(newest.split(':')[0] ?? '');
-    await follow(restore);
+  async function expectRestored(): Promise<void> {
     await expectData();
     await until('a healthy cluster', 60_000, async () => {
       const { problems, warnings } = await status();
       expect(problems).toEqual([]);
       return warnings.every(({ code }) => code !== 'not-restored');
     });
-    return newest;
   }
 
-  return { computer, on, onServers, status, follow, expectData, expectRecoveryByAdvice };
+  /** Expects that `status` and the plan remind of exactly this restore. */
+  async function expectReminder(restore: string): Promise<void> {
+    const reminder = (await status()).warnings.find(({ code }) => code === 'not-restored');
+    expect(reminder?.hint).toContain(`(raftyard ${restore})`);
+    expect((await computer.unlocked('plan', computer.file)).text).toContain(restore.split(' ').at(-1));
+  }
+
+  /** @param whileEmpty runs between the two advised commands */
+  async function expectRecoveryByAdvice(newest: string, whileEmpty?: () => Promise<unknown>): Promise<void> {
+    const advised = await advice();
+    expect(advised).toEqual(['apply --start-empty dc1', `snapshot restore FILE ${newest}`]);
+    const refused = await computer.unlocked('apply', computer.file, '--yes');
+    expect(refused.code).not.toBe(0);
+    expect(refused.text).toContain('blocker data-lost');
+    const { stdout } = await computer.unlocked('doctor', computer.file, '--json');
+    expect(JSON.parse(stdout).findings[0]).toMatchObject({
+      code: 'data-lost',
+      next: expect.stringContaining(advised[1] ?? ''),
+    });
+    expect(refused.text + stdout).not.toContain('acl-reset');
+    const [start = '', restore = ''] = advised;
+    expect(await follow(start)).toContain(restore);
+    await whileEmpty?.();
+    await expectReminder(restore);
+    await follow(restore);
+    await expectRestored();
+  }
+
+  return {
+    computer,
+    on,
+    onServers,
+    advice,
+    follow,
+    saveHere,
+    saveNewKeyHere,
+    deleteRaft,
+    newestOnHosts,
+    expectData,
+    expectRestored,
+    expectRecoveryByAdvice,
+  };
 }
 
 describe('three servers whose data is deleted', () => {
-  const { computer, on, onServers, status, follow, expectData, expectRecoveryByAdvice } = clusterOf(
-    (all) => all,
-  );
+  const cluster = clusterOf((all) => all);
+  const { computer, on, onServers, follow, expectData, expectRecoveryByAdvice } = cluster;
   /** The host and the file of the last snapshot from before the loss. */
   let spared: string[] = [];
   let restoreCopy = '';
 
   it('get back their keys, tokens and names, also after the timer has pruned its folder', async () => {
+    const newest = await cluster.newestOnHosts();
+    spared = newest.split(':');
+    const [host = ''] = spared;
     await onServers(DELETE_DATA);
-    const newest = await expectRecoveryByAdvice(async (host) => {
-      expect((await status()).warnings.map(({ code }) => code)).toContain('not-restored');
+    await expectRecoveryByAdvice(newest, async () => {
       for (let run = 0; run <= KEPT; run += 1) await on(host, RUN_TIMER);
       // All but one are of the empty cluster.
       expect(await on(host, `ls ${FOLDER}/*.snap | wc -l`)).toBe(String(KEPT + 1));
     });
-    spared = newest.split(':');
+  }, 900_000);
+
+  it('get back a later key from this computer, after only their raft directories were deleted', async () => {
+    const newest = await cluster.saveNewKeyHere();
+    await cluster.deleteRaft();
+    const refused = await computer.unlocked('snapshot', 'save', computer.file);
+    expect(refused.text).toContain('may have lost their data');
+    await expectRecoveryByAdvice(newest, cluster.saveHere);
   }, 900_000);
 
   it('leave a copy of that snapshot on this computer when they are destroyed', async () => {
@@ -179,18 +251,43 @@ describe('three servers whose data is deleted', () => {
   );
 });
 
+describe('a server without ACLs whose raft directory is deleted', () => {
+  const cluster = clusterOf((all) => firstNodes(all, 1), { hasDefaults: false });
+
+  it('gets back its keys from its host, although this computer has saved its empty state', async () => {
+    const newest = await cluster.newestOnHosts();
+    await cluster.deleteRaft();
+    await cluster.advice();
+    await cluster.saveHere();
+    const [restore = ''] = await cluster.advice();
+    expect(restore).toBe(`snapshot restore FILE ${newest}`);
+    await cluster.follow(restore);
+    await cluster.expectRestored();
+  }, 600_000);
+});
+
 more.describe('a server and a client', () => {
-  const { onServers, expectRecoveryByAdvice } = clusterOf(serverAndClient);
+  const { onServers, saveNewKeyHere, deleteRaft, newestOnHosts, expectRecoveryByAdvice } =
+    clusterOf(serverAndClient);
 
   it.each([
-    ['is deleted', DELETE_DATA],
-    ['restarts with an empty volume', `${RUN_TIMER}; ${RESTART_EMPTY}`],
+    ['is deleted', () => onServers(DELETE_DATA)],
+    ['restarts with an empty volume', () => onServers(RESTART_EMPTY)],
   ])(
     'get their data back after the server %s',
-    async (_how, script) => {
-      await onServers(script);
-      await expectRecoveryByAdvice();
+    async (_how, lose) => {
+      await onServers(RUN_TIMER);
+      const newest = await newestOnHosts();
+      await lose();
+      await expectRecoveryByAdvice(newest);
     },
     600_000,
   );
+
+  it('get back a later key from this computer, after only the raft directory was deleted', async () => {
+    await onServers(RUN_TIMER);
+    const newest = await saveNewKeyHere();
+    await deleteRaft();
+    await expectRecoveryByAdvice(newest, () => onServers(RUN_TIMER));
+  }, 600_000);
 });

@@ -3,10 +3,14 @@
 import { RaftyardError } from '../../../shared/errors.js';
 import { OUTDATED_STORE } from '../../../shared/plan/security/token-state.js';
 import { complete, type Reading, unavailable } from '../../../shared/reading.js';
+import { msg, suggest } from '../../../shared/text/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
 import type { ConsulApi } from '../../consul/client.js';
 import { gapFrom } from '../../consul/reading.js';
 import { consulSays } from '../../consul/refusals.js';
+import type { HostConnection } from '../../host/types.js';
 import { retry } from '../../lib/wait.js';
+import { isTokenless } from '../../probes/tokenless.js';
 
 /** Before Consul 1.11, a restarted server looks up no token until it has noticed that the leader uses the new ACL system. */
 export const LEGACY_MODE = { everyMs: 250, withinMs: 60_000, isTransient: consulSays(/in legacy mode/) };
@@ -26,3 +30,19 @@ export const managementAccessor = (api: ConsulApi): Promise<Reading<string>> =>
   acceptedManagement(api).then(complete, (error: unknown) =>
     LEGACY_MODE.isTransient(error) ? unavailable(gapFrom(error)) : Promise.reject(error),
   );
+
+/** Servers without their data reject every token, and a reset would hide that. @throws RaftyardError secrets-needed if they have none */
+export async function refuseTokenless(
+  connection: HostConnection,
+  topology: Topology,
+  container: string | undefined,
+): Promise<void> {
+  if (await isTokenless(connection, topology, { container }))
+    throw new RaftyardError(
+      'secrets-needed',
+      msg`the servers have no ACL tokens: they may have lost their data`,
+      {
+        hint: msg`Check the state of the cluster${suggest('status')}.`,
+      },
+    );
+}

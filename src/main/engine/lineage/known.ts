@@ -6,10 +6,10 @@ import type { KnownClusters } from '../../../shared/plan/lineage/types.js';
 import { complete, gapOf, visibleIn } from '../../../shared/reading.js';
 import { isDeployed, isDestroyed, type RecordedRun } from '../../../shared/run/history.js';
 import type { StoredSnapshot } from '../../../shared/snapshots/index.js';
-import { snapshotsToRestore } from '../../../shared/snapshots/label.js';
 import { msg } from '../../../shared/text/index.js';
 import { jsonAs } from '../../lib/json.js';
 import { readSnapshots } from '../../store/snapshots/index.js';
+import { snapshotsToRestore } from '../../store/snapshots/to-restore.js';
 import type { KeptSecrets } from '../secrets/index.js';
 import { lineageSchema } from '../state/lineage-formats.js';
 import type { LocalRecords } from './local-records.js';
@@ -25,12 +25,17 @@ function serversInSnapshots(snapshots: readonly StoredSnapshot[] = []): KnownClu
   return { name: newest.cluster.name, servers: servers.filter(({ addresses }) => addresses.length > 0) };
 }
 
-/** Returns what this computer knows about the clusters that had an ID. @param runs of the journal, latest first */
+/**
+ * Returns what this computer knows about the clusters that had an ID.
+ * @param runs of the journal, latest first
+ * @param inspectedAt when the inspection of the hosts began
+ */
 export async function knownClusters(
   clusterId: string,
   records: LocalRecords,
   secrets: KeptSecrets,
   runs: readonly RecordedRun[],
+  inspectedAt = Date.now(),
 ): Promise<KnownClusters> {
   const local = records.lineages();
   const ofSecrets = jsonAs(lineageSchema, secrets?.lineage);
@@ -47,7 +52,7 @@ export async function knownClusters(
     unfinished: local.find(({ lineage, unfinished }) => unfinished && lineage === last)?.lineage.id,
     deployed,
     destroyed: isDestroyed(runs),
-    toRestore: snapshotsToRestore(visibleIn(stored) ?? [], Date.now()),
+    toRestore: snapshotsToRestore(visibleIn(stored) ?? [], inspectedAt),
     unrecorded: serversInSnapshots(visibleIn(snapshots)),
     unread: unreadable === undefined ? gapOf(snapshots)?.reason : msg`cannot read ${unreadable}`,
   };

@@ -175,6 +175,7 @@ export async function readHostHealth(
     ...defined({
       folder: ownFolderIn(all, id, state),
       datacenter: recordedDatacenter(topology, own, record),
+      lineage: state?.clusterId === id ? identity.lineage?.id : undefined,
       restoredAt: lastRestore(runs),
       serversMoved: hasMovedServers(topology, identity.lineage) || undefined,
     }),

@@ -17,6 +17,7 @@ import { complete, type Gap, gapOf, partial, unavailable, visibleIn } from '../.
 import { msg } from '../../../shared/text/index.js';
 import { attempt } from '../../consul/reading.js';
 import type { HostConnection } from '../../host/types.js';
+import { isTokenless } from '../../probes/tokenless.js';
 import { findRevived } from '../acl/revived.js';
 import { readRevoked, unionOf } from '../acl/revoked.js';
 import { listenerOf, verifiedAgent } from '../agents/verified-agent.js';
@@ -73,7 +74,10 @@ export async function readRejectedTokens({
         secrets.token(name) !== null &&
         (await verifiedAgent(connection, server, secrets, name, aborted).aclSelf()) === null;
       // Without it, apply cannot repair the others.
-      if (await rejects(MANAGEMENT_TOKEN)) return [{ token: MANAGEMENT_TOKEN, datacenter }];
+      if (await rejects(MANAGEMENT_TOKEN)) {
+        const tokenless = await isTokenless(connection, topology, { container, signal: aborted });
+        return [{ token: MANAGEMENT_TOKEN, datacenter, ...(tokenless && { tokenless }) }];
+      }
       // Without TLS, each further connection would be verified by a command as root.
       const queue = new PQueue({
         concurrency: listenerOf(server, secrets).tls === undefined ? 1 : TOKENS_AT_ONCE,

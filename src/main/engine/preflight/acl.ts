@@ -14,6 +14,7 @@ import type { ConsulApi } from '../../consul/client.js';
 import { gapFrom } from '../../consul/reading.js';
 import { type HostContext, withHost, withHosts } from '../../host/with-host.js';
 import { retry, stopIfAborted } from '../../lib/wait.js';
+import { isTokenless } from '../../probes/tokenless.js';
 import { describeLinks } from '../acl/additions.js';
 import { readExposedAccess } from '../acl/exposed.js';
 import { readInventory } from '../acl/inventory.js';
@@ -120,7 +121,10 @@ function askServer(
       compareTokens(apiWith(MANAGEMENT_TOKEN), secrets, revoked),
     ]);
     if (!led) return undefined;
-    if (typeof tokens !== 'object') return { found: tokens };
+    if (typeof tokens !== 'object') {
+      const tokenless = await isTokenless(connection, topology, { container, signal: context.signal });
+      return { found: tokens, ...(tokenless && { tokenless }) };
+    }
     const known: KnownTokens = { found: tokens, secrets, lookUp: (token) => apiWith(() => token).aclSelf() };
     const capabilities = await Promise.all(
       hooks(MAIN_PARTS, 'aclFacts').map((read) => read(topology, facts, context, known)),

@@ -74,6 +74,8 @@ export interface PlanDefinition extends Pick<Operation<Plan, never>, 'route' | '
    * would be mistaken for the right ones.
    */
   makeSecrets?(secrets: ClusterSecrets, plan: Plan | undefined): Promise<void>;
+  /** Changes this computer's records once the plan is confirmed, also if it has no steps. */
+  begin?(facts: Facts): Promise<void>;
   /** The handlers of the steps that only this operation plans. */
   readonly steps?: Partial<StepHandlers>;
   /** Plans what is left after a run whose plan could not read everything. */

@@ -94,12 +94,13 @@ export async function planWithoutEffects(
   const { topology, context, secrets } = site;
   const { revision } = definition;
   const inspect = (options?: InspectOptions): Promise<Facts> => inspectHosts(caller, site, options);
+  const inspectedAt = Date.now();
   const facts = await (definition.inspect?.(inspect, site, imageArchive) ?? inspect());
   const legacy = await unsupportedTokens(topology, facts, () => legacyTokens(topology, context, secrets));
   const journal = new Journal(context.journalDir, topology.id);
   const runs = mergedRuns([journal.runs()]);
   const records = new LocalRecords(context.journalDir, topology.id);
-  const known = await knownClusters(topology.id, records, secrets, runs);
+  const known = await knownClusters(topology.id, records, secrets, runs, inspectedAt);
   const open = openIn(topology, facts);
   const inputs = { facts, secrets, legacy, known, open, snapshotAccess: snapshotAccessWith(secrets) };
   const made = await withWorkingSnapshots(

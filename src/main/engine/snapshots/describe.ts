@@ -1,5 +1,5 @@
 /** Reads what saving and restoring need to know about a datacenter. */
-import { RaftyardError } from '../../../shared/errors.js';
+import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { DENIED } from '../../../shared/live/access.js';
 import { complete, type Reading, unavailable } from '../../../shared/reading.js';
 import type { Receiver, SnapshotRecord } from '../../../shared/snapshots/index.js';
@@ -54,9 +54,14 @@ export async function describeDatacenter(
   // The token's error comes first: with an outdated store, other requests fail with unclear errors.
   const [managed, found] = await allInOrder([
     cluster.tokens &&
-      cluster.manage({ datacenter }, async ({ api }) => {
-        const { managementAccessor } = await import('../acl/outdated.js');
-        return (await api.leader()) === '' ? leaderless() : await managementAccessor(api);
+      cluster.manage({ datacenter }, async ({ api, asked: { login, container } }) => {
+        const { managementAccessor, refuseTokenless } = await import('../acl/outdated.js');
+        if ((await api.leader()) === '') return leaderless();
+        return await managementAccessor(api).catch(async (error: unknown) => {
+          if (login !== null && toEnvelope(error).code === 'secrets-needed')
+            await refuseTokenless(login, cluster.topology, container);
+          throw error;
+        });
       }),
     cluster.query({ datacenter }, async ({ api, apiWith, login, name: node, host, datacenter: own }) => {
       const isLocal = datacenter === own;

@@ -17,6 +17,7 @@ import {
   requireAcls,
   withApplicationCheck,
 } from './document.js';
+import { spareLocalSnapshots } from './spare.js';
 import { hasTakenEffect, rotationWork } from './token-rotation.js';
 
 interface ApplyRequest {
@@ -67,6 +68,7 @@ export function define(topology: Topology, { options }: ApplyRequest): PlanDefin
       ...(rotation && rotationWork(rotation)),
     }),
     revision: { overwrite, startsEmpty: startEmpty.length > 0, compare: true },
+    begin: (facts) => spareLocalSnapshots(topology, facts, startEmpty),
     makeSecrets: async (secrets, plan) => {
       await makeMissingSecrets(secrets, plan);
       await continueReplacement(secrets, plan);

@@ -1,5 +1,6 @@
 import { Button, Group, Loader, Select, TextInput } from '@mantine/core';
 import { useEffect, useRef, useState } from 'react';
+import { advisedRestore } from '../../../shared/live/restore-advice.js';
 import { restoredText, restoreText, type StoredSnapshot } from '../../../shared/snapshots/index.js';
 import { snapshotLabel, snapshotToOffer } from '../../../shared/snapshots/label.js';
 import { msg } from '../../../shared/text/index.js';
@@ -10,6 +11,7 @@ import { call } from '../../lib/ipc.js';
 import { useRead } from '../../lib/queries.js';
 import { useTask } from '../../lib/tasks.js';
 import { validText } from '../../stores/document.js';
+import { useLive } from '../../stores/live.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { DialogButtons, Form, FormDialog } from '../../ui/dialogs.js';
 import { ErrorNote, TaskProgress } from '../../ui/parts.js';
@@ -26,7 +28,7 @@ interface RestoreDialogProps {
   readonly own: readonly StoredSnapshot[];
   /** Whether the list is complete, so that its first entry is the latest. */
   readonly complete: boolean;
-  /** Default: see {@link snapshotToOffer}. */
+  /** Default: the one that is advised after a loss of data, or else see {@link snapshotToOffer}. */
   readonly snapshot: SnapshotRef | undefined;
   onClose(): void;
 }
@@ -37,7 +39,9 @@ export function RestoreDialog({ cluster, snapshots, own, complete, snapshot, onC
   const language = useLanguage();
   const [text] = useState(() => validText());
   const [chosen, setChosen] = useState(snapshot);
-  const offered = snapshotToOffer(own);
+  const advised = advisedRestore(useLive(({ liveState }) => liveState?.problems) ?? []);
+  const offered =
+    advised === undefined ? snapshotToOffer(own) : own.find(({ name }) => name === advised.name);
   // Chosen once: a list that changes later must not replace the snapshot that the user is confirming.
   if (chosen === undefined && complete && offered !== undefined) setChosen({ name: offered.name });
   const [datacenter, setDatacenter] = useState<string>();
@@ -143,7 +147,7 @@ export function RestoreDialog({ cluster, snapshots, own, complete, snapshot, onC
               data-testid="restore-from-file"
             />
           </Group>
-          {newer !== undefined && (
+          {newer !== undefined && listed?.name !== advised?.name && (
             <p className={`${styles.text} muted`}>
               {say(msg`There is a newer snapshot: ${snapshotLabel(newer, language)}`)}
             </p>

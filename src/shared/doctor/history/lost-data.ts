@@ -21,6 +21,7 @@ function lossIn(c: Case, past: Past): Cause | undefined {
   if (servers.length === 0 || !servers.every((name) => emptied.some(({ node }) => node === name)))
     return undefined;
   const names = namesOr(servers, msg`${servers.length} servers`);
+  const unrestored = c.problems.find((one) => one.code === 'not-restored' && one.datacenter === datacenter);
   return {
     code: 'data-lost',
     datacenter,
@@ -31,6 +32,7 @@ function lossIn(c: Case, past: Past): Cause | undefined {
       msg`${datacenter} has lost its data: ${names} all started with empty data directories`,
     ),
     evidence: [quoteOf(election)],
+    next: unrestored && msg`${unrestored.message}. ${unrestored.hint ?? ''}`,
   };
 }
 

@@ -1,15 +1,9 @@
 /** The rule on datacenters that have lost their data. */
 
 import { MANAGEMENT_TOKEN } from '../../desired/index.js';
+import type { HostFolder } from '../../plan/lost-data/choice.js';
 import { lossHint, lossText, unrestoredHint, unrestoredText } from '../../plan/lost-data/text.js';
-import {
-  type HostFolder,
-  indexOf,
-  lossOf,
-  newestSnapshot,
-  type ServerData,
-  unrestoredSnapshot,
-} from '../../plan/lost-data/verdict.js';
+import { indexOf, lossOf, type ServerData, unrestoredSnapshots } from '../../plan/lost-data/verdict.js';
 import { openAmong } from '../../plan/open-work/rules.js';
 import { visibleIn } from '../../reading.js';
 import { msg } from '../../text/index.js';
@@ -30,16 +24,17 @@ function dataOf(
   const leader = view === undefined ? '' : leaderIn(view);
   const self = view && visibleIn(view.self);
   const data = host?.data && visibleIn(host.data);
-  if (leader !== '' && self !== undefined)
-    return planned?.some(({ address }) => sameAddress(address, addressOf(leader)))
-      ? { index: self.stats?.lastIndex }
-      : {};
+  const isOwn = leader !== '' && planned?.some(({ address }) => sameAddress(address, addressOf(leader)));
+  if (leader !== '' && self !== undefined) return isOwn ? { index: self.stats?.lastIndex, id: self.id } : {};
   // Hosts are surveyed less often than agents, so a server with a leader may have data by now.
   if (leader === '' && data?.isEmpty) return { isEmpty: true };
-  const isRejected = visibleIn(survey.rejectedTokens)?.some(
+  const rejected = visibleIn(survey.rejectedTokens)?.find(
     (one) => one.token === MANAGEMENT_TOKEN && one.datacenter === datacenter,
   );
-  return isRejected && host?.savesDaily ? { rejectingId: data?.nodeId } : {};
+  return {
+    rejectingId: rejected && host?.savesDaily ? data?.nodeId : undefined,
+    tokenlessLeader: rejected?.tokenless && isOwn ? leader : undefined,
+  };
 }
 
 function folderOf(host: HostSurvey | undefined): HostFolder[] {
@@ -61,6 +56,9 @@ function mayBeElsewhereOrDestroyed(evidence: Evidence): boolean {
   );
 }
 
+/** A snapshot is dated before Consul takes it. */
+const SAVING_MS = 2000;
+
 export const LOST_DATA_RULE = rule({
   subject: msg`the servers’ data`,
   codes: ['data-lost', 'not-restored'],
@@ -78,19 +76,24 @@ export const LOST_DATA_RULE = rule({
     const hasRun =
       records.some(({ datacenter }) => datacenter === seen.name) ||
       folders.some(({ archives, left }) => archives.length > 0 && !left);
-    const loss = lossOf(servers, folders, hasRun);
-    if (loss !== undefined) {
-      const here = toRestore.filter(({ datacenter }) => datacenter === seen.name);
-      const lost = { datacenter: seen.name, loss, newest: newestSnapshot(folders, here) };
+    const own = records.filter(({ datacenter }) => datacenter === seen.name);
+    // A snapshot that was saved after the servers were read is ahead of them without any loss.
+    const readAt = Math.min(...seen.servers.flatMap(({ self }) => (visibleIn(self) ? self.at : [])));
+    const copies = {
+      folders,
+      here: toRestore.filter(
+        ({ datacenter, takenAt }) => datacenter === seen.name && Date.parse(takenAt) + SAVING_MS <= readAt,
+      ),
+      lineage: [...own, ...records].find(({ lineage }) => lineage !== undefined)?.lineage,
+      restores: own.flatMap(({ restoredAt }) => restoredAt ?? []),
+    };
+    const found = lossOf(servers, copies, hasRun);
+    if (found !== undefined) {
+      const lost = { datacenter: seen.name, ...found };
       return [problem('data-lost', place, lossText(lost), lossHint(lost))];
     }
-    const restores = records.flatMap(
-      ({ datacenter, restoredAt }) => (datacenter === seen.name && restoredAt) || [],
-    );
-    const index = indexOf(servers);
-    const spared = index === undefined ? undefined : unrestoredSnapshot(folders, restores, index);
-    return [
-      spared && problem('not-restored', place, unrestoredText(seen.name, spared), unrestoredHint(spared)),
-    ];
+    const spared = indexOf(servers) === undefined ? [] : unrestoredSnapshots(servers, copies);
+    if (spared.length === 0) return [];
+    return [problem('not-restored', place, unrestoredText(seen.name, spared), unrestoredHint(spared))];
   },
 });

@@ -1,4 +1,5 @@
 /** The identity of a deployed cluster, and the revisions of its document. */
+import type { SnapshotSummary } from '../../snapshots/label.js';
 import type { Text } from '../../text/index.js';
 
 /** One deployment of a document's `id`, from its first apply until it is destroyed. */
@@ -61,12 +62,8 @@ export interface KnownClusters {
   readonly deployed?: boolean | undefined;
   /** The last run of this computer that started or removed agents was a destroy. */
   readonly destroyed?: boolean | undefined;
-  /** The snapshot of each datacenter that a restore would take from this computer. */
-  readonly toRestore?: readonly {
-    readonly datacenter: string;
-    readonly name: string;
-    readonly takenAt: string;
-  }[];
+  /** The snapshots on this computer that may be the last ones of lost data. */
+  readonly toRestore?: readonly SnapshotSummary[];
   /** The servers of the cluster that an earlier version deployed, from its latest snapshots. */
   readonly unrecorded?: Pick<Lineage, 'name' | 'servers'> | undefined;
 }

@@ -13,17 +13,10 @@ import type { KnownClusters } from '../lineage/types.js';
 import { openIn } from '../open-work/facts.js';
 import { aclSeen } from '../security/seen.js';
 import { isEmptyHost, runsServer, serversOn } from '../server-data.js';
+import type { Candidate, Copies, HostFolder } from './choice.js';
 import { lastRestore, recordedDatacenter } from './record.js';
 import type { LostDatacenter } from './text.js';
-import {
-  type HostFolder,
-  indexOf,
-  lossOf,
-  type NamedSnapshot,
-  newestSnapshot,
-  type ServerData,
-  unrestoredSnapshot,
-} from './verdict.js';
+import { lossOf, type ServerData, unrestoredSnapshots } from './verdict.js';
 
 /** Returns a host's folder of daily snapshots, if it is the cluster's own. */
 export function ownFolder(clusterId: string, found: HostFacts | undefined): HostFolder | undefined {
@@ -68,33 +61,44 @@ function serverData(
   name: string,
   addresses: readonly string[],
 ): ServerData[] {
-  const isRejected =
-    name === primaryDatacenter(topology) && savesDaily(topology) && aclSeen(facts)?.found === 'rejected';
+  const acl = name === primaryDatacenter(topology) ? aclSeen(facts) : undefined;
+  const isRejected = savesDaily(topology) && acl?.found === 'rejected';
+  const isOwn = (leader = ''): boolean => addresses.some((one) => sameAddress(one, addressOf(leader)));
   return addresses.map((address): ServerData => {
     const host = topology.hosts.find(({ advertise }) => sameAddress(advertise, address));
     const found = host && facts[host.name];
     if (found?.reachable !== true) return {};
     if (lacksData(topology, found)) return { isEmpty: true };
-    const { agent, containers } = found;
-    if (agent !== undefined)
-      return addresses.some((one) => sameAddress(one, addressOf(agent.leader)))
-        ? { index: agent.lastIndex }
-        : {};
+    const { agent, containers, raftStatus } = found;
+    if (agent !== undefined) return isOwn(agent.leader) ? { index: agent.lastIndex, id: agent.nodeId } : {};
     const running = containers.find((one) => one.running && one.labels[CLUSTER_LABEL] === topology.id);
-    return isRejected ? { rejectingId: running?.nodeId } : {};
+    return {
+      rejectingId: isRejected ? running?.nodeId : undefined,
+      tokenlessLeader: acl?.tokenless && isOwn(raftStatus?.leader) ? raftStatus?.leader : undefined,
+    };
   });
 }
 
-/** Returns the snapshot from before a loss that a datacenter has not got back. */
-export function unrestoredIn(topology: Topology, facts: Facts, name: string): NamedSnapshot | undefined {
-  const hosts = serverHostsIn(topology, name);
-  const folders = hosts.flatMap((host) => ownFolder(topology.id, facts[host]) ?? []);
-  const restores = hosts.flatMap((host) => {
-    const found = facts[host];
-    return found?.reachable === true ? (lastRestore(found.workdir.runs ?? []) ?? []) : [];
-  });
-  const addresses = hosts.map((host) => hostOf(topology, host).advertise);
-  return unrestoredSnapshot(folders, restores, indexOf(serverData(topology, facts, name, addresses)));
+function copiesOf(topology: Topology, facts: Facts, name: string, known: KnownClusters): Copies {
+  const hosts = serverHostsIn(topology, name).map((host) => facts[host]);
+  return {
+    folders: hosts.flatMap((found) => ownFolder(topology.id, found) ?? []),
+    here: (known.toRestore ?? []).filter(({ datacenter }) => datacenter === name),
+    lineage: continuedLineage(topology, facts, known)?.id,
+    restores: hosts.flatMap((found) => (found?.reachable && lastRestore(found.workdir.runs ?? [])) || []),
+  };
+}
+
+/** Returns the snapshots to offer while a datacenter has not got back its data from before a loss. */
+export function unrestoredIn(
+  topology: Topology,
+  facts: Facts,
+  name: string,
+  known: KnownClusters = { lineages: [] },
+): Candidate[] {
+  const addresses = serverHostsIn(topology, name).map((host) => hostOf(topology, host).advertise);
+  const servers = serverData(topology, facts, name, addresses);
+  return unrestoredSnapshots(servers, copiesOf(topology, facts, name, known));
 }
 
 /** Returns the datacenters that provably had data, and have lost it. */
@@ -120,13 +124,12 @@ export function lostDatacenters(
     const hosts = serverHostsIn(topology, datacenter);
     const former = lineage === undefined ? [] : addressesIn(lineage, datacenter);
     const addresses = [...hosts.map((host) => hostOf(topology, host).advertise), ...former];
-    const folders = hosts.flatMap((host) => ownFolder(topology.id, facts[host]) ?? []);
+    const copies = copiesOf(topology, facts, datacenter, known);
     const hasArchives =
-      !known.destroyed && folders.some(({ archives, left }) => archives.length > 0 && !left);
+      !known.destroyed && copies.folders.some(({ archives, left }) => archives.length > 0 && !left);
     const hasRun = recorded.has(datacenter) || hasArchives;
-    const loss = lossOf(serverData(topology, facts, datacenter, addresses), folders, hasRun);
-    if (loss === undefined || (loss === 'empty' && !hasNoData(topology, facts, datacenter))) return [];
-    const here = (known.toRestore ?? []).filter((one) => one.datacenter === datacenter);
-    return [{ datacenter, loss, newest: newestSnapshot(folders, here) }];
+    const found = lossOf(serverData(topology, facts, datacenter, addresses), copies, hasRun);
+    if (found === undefined || (found.loss === 'empty' && !hasNoData(topology, facts, datacenter))) return [];
+    return [{ datacenter, ...found }];
   });
 }

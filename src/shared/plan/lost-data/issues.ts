@@ -7,11 +7,11 @@ import { unrestoredIn } from './facts.js';
 import { acceptedLossText, lossHint, lossText, restoreHint, unrestoredHint, unrestoredText } from './text.js';
 
 /** The run that started a datacenter empty may have been interrupted before it advised the restore. */
-function remindOfRestores(builder: PlanBuilder, { topology, facts, lost }: Draft): void {
+function remindOfRestores(builder: PlanBuilder, { topology, facts, lost, options }: Draft): void {
   for (const { name } of topology.datacenters) {
     if (lost.some(({ datacenter }) => datacenter === name)) continue;
-    const spared = unrestoredIn(topology, facts, name);
-    if (spared === undefined) continue;
+    const spared = unrestoredIn(topology, facts, name, options.known);
+    if (spared.length === 0) continue;
     builder.issue({
       severity: 'warning',
       code: 'not-restored',
@@ -32,7 +32,7 @@ export function lostDataIssues(builder: PlanBuilder, draft: Draft): void {
         ...issue,
         severity: 'warning',
         message: acceptedLossText(one),
-        hint: restoreHint(one.newest),
+        hint: restoreHint(one.candidates),
       });
       continue;
     }

@@ -1,6 +1,15 @@
 /** Decides whether a datacenter has lost its data. Plans, `status` and `doctor` share this rule. */
 
-import { type FolderArchive, type FolderFacts, timeOfArchive } from '../../probes/snapshot-folder.js';
+import type { FolderArchive } from '../../probes/snapshot-folder.js';
+import {
+  type Candidate,
+  type Copies,
+  continuedHere,
+  type HostFolder,
+  hasUnrestoredMark,
+  type Present,
+  snapshotsToOffer,
+} from './choice.js';
 
 /** What is proven about the data of a server. Without any of these, it is unknown. */
 export interface ServerData {
@@ -8,13 +17,12 @@ export interface ServerData {
   readonly isEmpty?: boolean | undefined;
   /** Its last Raft index, if it follows a leader among the datacenter's servers. */
   readonly index?: number | undefined;
+  /** Its node ID, if it reports its index. */
+  readonly id?: string | undefined;
   /** Its node ID, if it rejects all of the cluster's tokens. */
   readonly rejectingId?: string | undefined;
-}
-
-/** A folder of the cluster's own snapshots. */
-export interface HostFolder extends FolderFacts {
-  readonly host: string;
+  /** The address of its leader, if the datacenter's ACLs are as Consul creates them. */
+  readonly tokenlessLeader?: string | undefined;
 }
 
 /**
@@ -33,72 +41,64 @@ export function indexOf(servers: readonly ServerData[]): number | undefined {
   return indexes.length > 0 && indexes.length === withData.length ? Math.max(...indexes) : undefined;
 }
 
+function presentOf(servers: readonly ServerData[]): Present {
+  const ids = servers.flatMap(({ id }) => id ?? []);
+  return { index: indexOf(servers) ?? Number.POSITIVE_INFINITY, ids: ids.length < servers.length ? [] : ids };
+}
+
+/** New node IDs prove it only if the whole data directory was deleted: `node-id` lies outside `raft`. */
+function hasLostTokens(servers: readonly ServerData[], { folders }: Copies, hasRun: boolean): boolean {
+  const running = servers.filter(({ isEmpty }) => !isEmpty);
+  const leaders = new Set(running.map(({ tokenlessLeader }) => tokenlessLeader));
+  if (hasRun && leaders.size === 1 && !leaders.has(undefined)) return true;
+  const newest = newestOfEach(folders);
+  const isNew = (id: string): boolean =>
+    newest.every(({ servers: ids }) => ids.length > 0 && !ids.includes(id));
+  return (
+    newest.length > 0 && running.every(({ rejectingId }) => rejectingId !== undefined && isNew(rejectingId))
+  );
+}
+
+/** A Raft index never goes back. One host's archive proves nothing, because a returned server may have saved it. */
+function hasRestarted(copies: Copies, present: Present): boolean {
+  const isMissed = ({ beforeLoss, index = 0 }: FolderArchive | Candidate): boolean =>
+    !beforeLoss && present.index < index;
+  const newest = newestOfEach(copies.folders);
+  if (newest.length > 0 && newest.every(isMissed)) return true;
+  return continuedHere(copies, present).slice(-1).some(isMissed) && !hasUnrestoredMark(copies, present);
+}
+
+export interface FoundLoss {
+  readonly loss: Loss;
+  /** See {@link snapshotsToOffer}. */
+  readonly candidates: readonly Candidate[];
+}
+
 /**
- * A Raft index never goes back, not even in a restore. One host's archive proves nothing, because a returned server may have saved it.
- * @param folders those on the servers' hosts
+ * Returns the loss of a datacenter's data, unless the user has accepted it.
  * @param hasRun a host still has the record or the archives of the datacenter
  */
 export function lossOf(
   servers: readonly ServerData[],
-  folders: readonly HostFolder[],
+  copies: Copies,
   hasRun: boolean,
-): Loss | undefined {
+): FoundLoss | undefined {
   if (servers.length === 0) return undefined;
-  if (servers.every(({ isEmpty }) => isEmpty)) return hasRun ? 'empty' : undefined;
-  const newest = newestOfEach(folders);
-  if (newest.length === 0) return undefined;
-  const isNew = (id: string): boolean =>
-    newest.every(({ servers: ids }) => ids.length > 0 && !ids.includes(id));
-  if (
-    servers.every(({ isEmpty, rejectingId }) => isEmpty || (rejectingId !== undefined && isNew(rejectingId)))
-  )
-    return 'without-tokens';
-  const index = indexOf(servers);
-  const isBehind = index !== undefined && newest.every((one) => !one.beforeLoss && index < one.index);
-  return isBehind ? 'restarted' : undefined;
+  const found = (loss: Loss, present: Present = { index: 0, ids: [] }): FoundLoss => ({
+    loss,
+    candidates: snapshotsToOffer(copies, present),
+  });
+  if (servers.every(({ isEmpty }) => isEmpty)) return hasRun ? found('empty') : undefined;
+  if (hasLostTokens(servers, copies, hasRun)) return found('without-tokens');
+  const present = presentOf(servers);
+  return hasRestarted(copies, present) ? found('restarted', present) : undefined;
 }
 
-/** A snapshot by the name that `snapshot restore` takes. */
-export interface NamedSnapshot {
-  readonly name: string;
-  /** ISO 8601 */
-  readonly takenAt: string;
-}
-
-const named = (host: string, { file }: FolderArchive): NamedSnapshot => ({
-  name: `${host}:${file}`,
-  takenAt: timeOfArchive(file),
-});
-
-const newestOf = (snapshots: readonly NamedSnapshot[]): NamedSnapshot | undefined =>
-  snapshots.toSorted((a, b) => b.takenAt.localeCompare(a.takenAt))[0];
-
-/** Returns the newest snapshot on these hosts or on this computer. A damaged one, or one that is dated in the future, is the last choice. */
-export function newestSnapshot(
-  folders: readonly HostFolder[],
-  here: readonly NamedSnapshot[],
-): NamedSnapshot | undefined {
-  const onHosts = (test: (archive: FolderArchive) => boolean): NamedSnapshot[] =>
-    folders.flatMap(({ host, archives }) => archives.filter(test).map((one) => named(host, one)));
-  const sound = onHosts(({ index, future }) => index > 0 && !future);
-  return newestOf([...sound, ...here]) ?? newestOf(onHosts(() => true));
-}
-
-/**
- * Returns the newest archive from before a loss that the running servers have not got back. They soon pass the index of a young cluster, so
- * until the next daily snapshot, the lack of a restore counts too.
- * @param restores when each host saw Raftyard's last restore of the datacenter, ISO 8601
- * @param index the servers' highest Raft index; without it, only the newest archives count
- */
-export function unrestoredSnapshot(
-  folders: readonly HostFolder[],
-  restores: readonly string[],
-  index = Number.POSITIVE_INFINITY,
-): NamedSnapshot | undefined {
-  const restoredAt = restores.toSorted().at(-1) ?? '';
-  const isMissing = (one: FolderArchive, position: number): boolean =>
-    one.beforeLoss && timeOfArchive(one.file) > restoredAt && (one.index > index || position === 0);
-  return newestOf(
-    folders.flatMap(({ host, archives }) => archives.filter(isMissing).map((one) => named(host, one))),
-  );
+/** Returns the snapshots to offer while a datacenter runs without the data that it had before a loss; else none. */
+export function unrestoredSnapshots(servers: readonly ServerData[], copies: Copies): Candidate[] {
+  const present = presentOf(servers);
+  const isMissing =
+    hasUnrestoredMark(copies, present) ||
+    continuedHere(copies, present).some(({ index = 0 }) => index > present.index);
+  return isMissing ? snapshotsToOffer(copies, present) : [];
 }

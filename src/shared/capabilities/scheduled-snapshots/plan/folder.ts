@@ -33,6 +33,9 @@ export function addSparing(builder: PlanBuilder, draft: Draft): readonly string[
     const own = draft.emptied.has(node.datacenter) ? ownFolder(node.clusterId, facts) : undefined;
     const newest = own?.archives[0];
     if (newest === undefined || newest.beforeLoss) continue;
+    // Servers that restarted by themselves may have saved their empty state already.
+    const lost = draft.lost.find(({ datacenter }) => datacenter === node.datacenter);
+    if (lost?.loss === 'restarted' && newest.index <= (facts.agent?.lastIndex ?? 0)) continue;
     const { folder } = snapshotPaths(node.clusterId, node.workdir);
     const path = `${folder}/${newest.file}`;
     builder.lane(node).add(
