@@ -196,6 +196,7 @@ function clusterOf(shape: (all: Topology) => Topology, { hasDefaults = true } = 
     newestOnHosts,
     expectData,
     expectRestored,
+    expectReminder,
     expectRecoveryByAdvice,
   };
 }
@@ -261,6 +262,10 @@ describe('a server without ACLs whose raft directory is deleted', () => {
     await cluster.saveHere();
     const [restore = ''] = await cluster.advice();
     expect(restore).toBe(`snapshot restore FILE ${newest}`);
+    await cluster.onServers(RUN_TIMER);
+    await cluster.expectReminder(restore);
+    const { stdout } = await cluster.computer.unlocked('doctor', cluster.computer.file, '--json');
+    expect(JSON.parse(stdout).findings[0].next).toContain(restore);
     await cluster.follow(restore);
     await cluster.expectRestored();
   }, 600_000);

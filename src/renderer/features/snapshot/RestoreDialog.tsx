@@ -96,7 +96,8 @@ export function RestoreDialog({ cluster, snapshots, own, complete, snapshot, onC
   }));
   const listed = chosen?.file === undefined ? snapshots.find(({ name }) => name === chosen?.name) : undefined;
   const newer = own.find((one) => one.datacenter === listed?.datacenter && one.takenAt > listed.takenAt);
-  const unchosen = snapshots.length === 0 ? msg`No snapshots yet.` : msg`No snapshot of this cluster`;
+  const noneOwn = snapshots.length === 0 ? msg`No snapshots yet.` : msg`No snapshot of this cluster`;
+  const unchosen = own.length === 0 ? noneOwn : msg`Choose a snapshot`;
   const close = running ? cancel : onClose;
   return (
     <FormDialog onClose={close} title={msg`Restore a snapshot into ${cluster.name}`} size={700}>
