@@ -126,6 +126,7 @@ const READERS: Readonly<Record<string, readonly [ask: (api: ConsulApi) => Promis
     aclTokenSecrets: [(consul) => consul.aclTokenSecrets(), '/v1/acl/tokens', [0, 'AccessorID']],
     aclTokenIndex: [(consul) => consul.aclTokenIndex('self'), '/v1/acl/token/self', ['ModifyIndex']],
     aclSelf: [(consul) => consul.aclSelf(), '/v1/acl/token/self', ['SecretID']],
+    aclSelfIsBlank: [(consul) => consul.aclSelfIsBlank(), '/v1/acl/token/self', ['CreateIndex']],
     aclToken: [(consul) => consul.aclToken('self'), '/v1/acl/token/self', ['AccessorID']],
   };
 /**
@@ -481,6 +482,10 @@ describe.each(VERSIONS)('ACLs of Consul %s', (version) => {
       policies: ['global-management'],
       secret: expect.stringMatching(/^00000000-/),
     });
+  });
+
+  it('do not take a token that may read the agent for a blank one', async () => {
+    expect(await consul.aclSelfIsBlank()).toBe(false);
   });
 
   it('are bootstrapped only once', async () => {
