@@ -127,11 +127,13 @@ function clusterOf(shape: (all: Topology) => Topology, { hasDefaults = true } = 
     await until('a new leader', 60_000, async () => (await request('status/leader')).includes(':8300'));
   }
 
-  /** Returns the hosts' archive with the highest Raft index. */
+  /** Returns the hosts' archive with the highest Raft index, and the latest of several such. */
   async function newestOnHosts(): Promise<string> {
     const last = await onServers(`cd ${FOLDER}; file=$(ls *.snap | tail -n 1)
       echo $(tar -xzOf $file meta.json | grep -o '"Index":[0-9]*' | cut -d: -f2) $(hostname):$file`);
-    const [newest = ''] = last.sort((a, b) => Number.parseInt(b, 10) - Number.parseInt(a, 10));
+    const [newest = ''] = last.sort(
+      (a, b) => Number.parseInt(b, 10) - Number.parseInt(a, 10) || b.slice(-25).localeCompare(a.slice(-25)),
+    );
     return newest.split(' ')[1] ?? '';
   }
 
