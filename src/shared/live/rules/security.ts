@@ -73,7 +73,7 @@ export const SECURITY_RULES = [
     over: wholeCluster,
     needs: (_, { evidence }) => ({ rejected: evidence.survey.rejectedTokens }),
     check: ({ rejected }) =>
-      rejected.map(({ token, ...place }) =>
+      rejected.map(({ token, tokenless: _, ...place }) =>
         token === MANAGEMENT_TOKEN
           ? problem(
               'token-rejected',
