@@ -7,7 +7,7 @@ import { changesHost } from '../../src/shared/plan/step-kinds.js';
 import { english } from '../../src/shared/text/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { afterEachFile } from '../after-file.js';
-import { operationsOn, outer, range } from './support.js';
+import { applyTo, operationsOn, outer, range } from './support.js';
 
 const PRIVATE_SIDE = 'raftyard-test-private-side.service';
 const ECHO = 'raftyard-test-echo.service';
@@ -48,6 +48,23 @@ async function runIn(container: string, script: string): Promise<string> {
 /** Runs a script as root on a host, without SSH. */
 export const onRented = (host: string, script: string): Promise<string> =>
   runIn(rangeHost(host).container, script);
+
+/** Runs `work` while a host has this rule of iptables, which begins with its chain. */
+export async function withRule<T>(host: string, rule: string, work: () => Promise<T>): Promise<T> {
+  await onRented(host, `iptables -I ${rule}`);
+  return await work().finally(() => onRented(host, `iptables -D ${rule}`));
+}
+
+/** Applies a change of address that must fail its test, and returns the error. No container may have restarted. */
+export async function refusedMove(topology: Topology, secrets: ClusterSecrets): Promise<string> {
+  const started = "docker ps -q | xargs -r docker inspect -f '{{.Id}} {{.State.StartedAt}}'";
+  const containers = () => Promise.all(HOSTS.map((host) => onRented(host, started)));
+  const before = await containers();
+  const { failed } = (await applyTo(topology, { secrets })).summary;
+  expect(failed.map(({ step }) => step.split('/')[1])).toEqual(['address-check']);
+  expect(await containers()).toEqual(before);
+  return failed[0]?.error.message ?? '';
+}
 
 /** Plans as the product does, because the certificates in `secrets` are those for the hosts' first addresses. */
 export async function expectNoChange(topology: Topology, secrets: ClusterSecrets): Promise<void> {

@@ -6,6 +6,7 @@ import { settingsIssues } from './agent-config/changes.js';
 import { validateFirst } from './agent-config/validate.js';
 import type { PlanBuilder } from './builder.js';
 import { PLAN_PARTS } from './capabilities.js';
+import { addAddressChecks } from './cluster/address-checks.js';
 import { addMinQuorum, addSettings } from './cluster/autopilot.js';
 import { prepareDatacenter } from './cluster/datacenter.js';
 import { addFailedChecks } from './cluster/failed-checks.js';
@@ -348,6 +349,7 @@ export const APPLY = {
   checkNetworks: phase(networkIssues),
   snapshotBeforeUpgrade,
   admitAddresses,
+  testAddresses: findingPhase(addAddressChecks),
   moveNodes,
   prepareCapabilities,
   startAgents,

@@ -111,6 +111,7 @@ const TABLE: { readonly [Kind in StepKind]: Row } = {
   'config-validate':   ['none',      'none',     'keeps',   'no',      'no',      null, []],
   'raft-index':        ['none',      'none',     'keeps',   'no',      'no',      null, []],
   'network-check':     ['none',      'none',     'keeps',   'no',      'no',      null, []],
+  'address-check':     ['none',      'none',     'keeps',   'no',      'no',      null, []],
   'baseline-record':   ['none',      'none',     'keeps',   'no',      'no',      null, []],
   'baseline-check':    ['none',      'none',     'keeps',   'no',      'no',      null, []],
   'dns-proof':         ['none',      'none',     'keeps',   'no',      'no',      null, []],

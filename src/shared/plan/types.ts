@@ -13,6 +13,7 @@ import type { ApplicationAction } from './capability-data/applications.js';
 import type { ContainerApiAction } from './capability-data/container-api.js';
 import type { EngineAction, ResolverAction } from './capability-data/dns.js';
 import type { RegistrarAction } from './capability-data/registrar.js';
+import type { AddressChange, AddressCheckAction } from './cluster/address-types.js';
 import type { HostState, InForce } from './facts.js';
 import type { IssueCode } from './issue-codes.js';
 import type { DockerInstallAction } from './operation-data/install-docker.js';
@@ -25,6 +26,7 @@ import type { WorkdirAction } from './workdir-facts.js';
 export type Risk = 'none' | 'low' | 'medium' | 'high';
 
 export type StepAction =
+  | AddressCheckAction
   | AdoptionAction
   | ContainerApiAction
   | DockerInstallAction
@@ -272,8 +274,10 @@ export type StepAction =
       readonly live: boolean;
       /** The running agent is a client, and becomes a server. */
       readonly promoted?: true;
-      /** The address that the server has until then, if it gets another. */
+      /** The advertise address that the server has until then, if it gets another, or another WAN address. */
       readonly from?: string;
+      /** The addresses that the agent changes; absent if it keeps them. */
+      readonly addresses?: readonly AddressChange[];
     }
   | {
       readonly kind: 'container-remove';

@@ -6,6 +6,7 @@ import { withReadToken } from '../../../src/main/engine/index.js';
 import type { ClusterSecrets } from '../../../src/main/engine/secrets/index.js';
 import { lookUpFrom } from '../../../src/main/features/lookup/path/trace.js';
 import { preparePracticeHosts } from '../../../src/main/range/capability-images.js';
+import { WRITE_TOKEN } from '../../../src/shared/desired/index.js';
 import { firstBroken } from '../../../src/shared/live/lookup-path.js';
 import { english } from '../../../src/shared/text/index.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
@@ -20,7 +21,9 @@ import {
   onRented,
   privateAddress,
   publicAddress,
+  refusedMove,
   rentServers,
+  withRule,
 } from '../rented.js';
 import { secretsFor } from '../secured.js';
 import { afterEarlierSteps, more } from '../steps.js';
@@ -132,6 +135,27 @@ privatePorts: [consul, 8080-8089]
       );
     });
 
+    it('change for a client only if its traffic passes, now and after the move', async () => {
+      const before = serverAndClient(base);
+      await serve('docker02', 'web', '8080');
+      await apply(before);
+      const [server, inner] = [publicAddress('docker01'), privateAddress('docker02')];
+      const after = withHosts(before, ({ name }) => (name === 'docker02' ? { advertise: inner } : {}));
+      expect(
+        await withRule('docker02', `INPUT -d ${inner} -p udp -j DROP`, () => refusedMove(after, secrets)),
+      ).toBe(`docker02 cannot move to ${inner}: no response: docker01 → docker02 (${inner}) 8301/udp`);
+      await untilResolved('web.service.consul', publicAddress('docker02'));
+      await apply(after);
+      await untilResolved('web.service.consul', inner);
+      // As a gateway does, which keeps sending from the address that the client gives up.
+      const gateway = `POSTROUTING -t nat -d ${server} -j SNAT --to-source ${inner}`;
+      expect(await withRule('docker02', gateway, () => refusedMove(before, secrets))).toContain(
+        `the plan stops admitting: docker02 (${inner}) → docker01`,
+      );
+      await apply(before);
+      await expectSettled(before);
+    }, 600_000);
+
     it('change for the only server, whose client follows it, if Consul allows that', async () => {
       const before = serverAndClient(base);
       await serve('docker02', 'web', '8080');
@@ -146,6 +170,8 @@ privatePorts: [consul, 8080-8089]
         );
         return;
       }
+      const blocked = `OUTPUT -d ${privateAddress('docker01')} -j DROP`;
+      expect(await withRule('docker02', blocked, () => refusedMove(after, secrets))).toContain('8300/tcp');
       await apply(after);
       await expectSettled(after);
       await untilResolved('app.service.consul', privateAddress('docker01'));
@@ -163,7 +189,10 @@ privatePorts: [consul, 8080-8089]
       await serve('docker03', 'web', '8080');
       await serve('docker02', 'inner', `${privateAddress('docker02')}:8082`);
     });
-    afterAll(() => relay.close());
+    afterAll(async () => {
+      await relay.close();
+      await onRented('docker02', 'ip addr flush dev eth0 secondary');
+    });
 
     it('let its client join, although the hosts are far away', async () => {
       await apply(firstNodes(base, 1));
@@ -205,5 +234,32 @@ privatePorts: [consul, 8080-8089]
       expect(await brokenHop(topology, 'web.service.dc2.consul')).toBe('ok');
       expect(await brokenHop(topology, 'inner.service.dc2.consul')).toContain('Publish its port on');
     }, 400_000);
+
+    it.each([
+      ['stays', 100],
+      ['is gone', 120],
+    ])(
+      'change in the WAN pool, if the old address %s',
+      async (old, offset) => {
+        const address = publicAddress('docker02').replace(/\d+$/, (last) => String(Number(last) + offset));
+        const former = topology.hosts[1]?.advertiseWan;
+        topology = withHosts(topology, ({ name }) => (name === 'docker02' ? { advertiseWan: address } : {}));
+        await onRented('docker02', `ip addr add ${address}/24 dev eth0`);
+        if (old === 'is gone') await onRented('docker02', `ip addr del ${former}/24 dev eth0`);
+        else
+          expect(
+            await withRule('docker02', `INPUT -d ${address} -j DROP`, () => refusedMove(topology, secrets)),
+          ).toContain(`docker01 → docker02 (${address}) 8302/udp`);
+        await apply(topology);
+        const token = `-H 'X-Consul-Token: ${secrets.value(WRITE_TOKEN)}'`;
+        const get = (path: string) => onRented('docker01', `curl -sf ${token} '127.0.0.1:8500/v1/${path}'`);
+        expect(JSON.parse(await get('agent/members?wan=1'))).toContainEqual(
+          expect.objectContaining({ Name: 'node2.dc2', Addr: address, Status: 1 }),
+        );
+        expect(await get('catalog/nodes?dc=dc2')).toContain('node3');
+        await expectSettled(topology);
+      },
+      600_000,
+    );
   });
 });

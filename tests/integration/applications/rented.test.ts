@@ -25,9 +25,11 @@ import {
   privateAddress,
   publicAddress,
   reachedFrom,
+  refusedMove,
   rentServers,
   Stranger,
   type Target,
+  withRule,
 } from '../rented.js';
 import { secretsFor } from '../secured.js';
 import { afterEarlierTests, more } from '../steps.js';
@@ -313,6 +315,15 @@ describe('a server’s address', () => {
     await untilCalled();
     await expectNoChange(topology, secrets);
   }
+
+  it('stays if one of the other hosts does not reach the new one', async () => {
+    const address = privateAddress(HOME);
+    const moved = { ...topology, ...advertising((host) => (host === HOME ? address : undefined)) };
+    const error = await withRule(THIRD, `OUTPUT -d ${address} -j DROP`, () => refusedMove(moved, secrets));
+    expect(error).toContain(`${HOME} cannot move to ${address}: no response: ${THIRD} → ${HOME}`);
+    expect(error).not.toContain(CALLER);
+    await untilCalled();
+  });
 
   it('moves from the public to the private network, and no write is lost', async () => {
     await expectNoLostWrite('first', () =>

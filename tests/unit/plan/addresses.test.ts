@@ -1,12 +1,17 @@
 /** Servers that get other addresses, private networks and IPv6. */
 import { describe, expect, it } from 'vitest';
 import { privateCandidates } from '../../../src/shared/features/inventory/advertise.js';
+import { interruptionsOf } from '../../../src/shared/plan/applications/interruptions.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
+import { requestOf } from '../../../src/shared/plan/request/index.js';
+import { traitsOf } from '../../../src/shared/plan/step-kinds.js';
+import type { Plan } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { bareFacts } from './fixture.js';
-import { onEach } from './moving.js';
+import { deployedWith, onEach } from './moving.js';
+import { KNOWN } from './secured.js';
 import {
   deployed,
   issuesToResolve,
@@ -14,6 +19,7 @@ import {
   servers,
   stepsOfKind,
   withAgents,
+  withDeadMembers,
   withNodes,
 } from './six-hosts.js';
 
@@ -54,6 +60,154 @@ describe('servers with other addresses', () => {
     const plan = planApply(after, withInner(leaderless, keepsOld));
     expect(stepsOfKind(plan, 'container-replace')).toHaveLength(count);
     expect(stepsOfKind(plan, 'leave', 'container-remove')).toEqual([]);
+  });
+});
+
+const withClients = (count: number, clients: number): Topology =>
+  withNodes(servers(count + clients), (nodes) =>
+    nodes.map((node, index) => (index < count ? node : { ...node, role: 'client' })),
+  );
+const moving = (topology: Topology, name: string, key: 'advertise' | 'advertiseWan' = 'advertise') => ({
+  ...topology,
+  hosts: topology.hosts.map((host) => (host.name === name ? { ...host, [key]: inner(name) } : host)),
+});
+const checksIn = (plan: Plan) =>
+  plan.steps.flatMap(({ action }) => (action.kind === 'address-check' ? action : []));
+const pathsIn = (plan: Plan): string[] =>
+  checksIn(plan).flatMap(({ paths }) =>
+    paths.map(({ from, address, gossip }) => `${from} ${address}:${gossip}`),
+  );
+
+/** Returns the steps that change an agent, a moving node's services or close a rule, without waiting for every test. */
+function untested(plan: Plan): string[] {
+  const tests = stepsOfKind(plan, 'address-check');
+  expect(tests).not.toEqual([]);
+  const registrars = stepsOfKind(plan, 'registrar-run').filter(({ host }) =>
+    tests.some((test) => test.host === host),
+  );
+  return [
+    ...plan.steps.filter((step) => traitsOf(step).agent !== 'none'),
+    ...stepsOfKind(plan, 'agent-reload', 'firewall-close', 'private-trial'),
+    ...registrars,
+  ]
+    .filter((step) => !tests.every((test) => runsAfter(plan, step, test)))
+    .map(({ id }) => id);
+}
+
+describe('a new address', () => {
+  const discovery: Partial<Topology> = {
+    api: 'containers',
+    dns: { containers: true, hosts: false, resolver: true, upstream: [], search: [] },
+    registerContainers: {},
+    privatePorts: ['consul'],
+  };
+
+  it.each([
+    ['the only server', 1, 'docker01'],
+    ['its client', 1, 'docker02'],
+    ['one of three servers', 3, 'docker02'],
+    ['their client', 3, 'docker04'],
+  ])('of %s is tested after all hosts admit it, and before any agent changes', (_name, count, host) => {
+    const topology = { ...withClients(count, 1), ...discovery };
+    const plan = planApply(moving(topology, host), withInner(deployedWith(topology), true), {
+      secrets: KNOWN,
+    });
+    expect(untested(plan)).toEqual([]);
+    const [test] = stepsOfKind(plan, 'address-check');
+    const opening = stepsOfKind(plan, 'firewall-open', 'api-guard').filter(({ id }) => id.endsWith('/1'));
+    expect(new Set(opening.map(({ action }) => action.kind)).size).toBe(2);
+    expect(opening.filter((step) => !runsAfter(plan, test, step))).toEqual([]);
+  });
+
+  it('is tested in both directions, except with a member that has failed and stays', () => {
+    const topology = withClients(1, 3);
+    const facts = withDeadMembers(deployed(topology), 'node2', 'node4');
+    expect(pathsIn(planApply(moving(topology, 'docker02'), withInner(facts, true)))).toEqual([
+      'docker01 10.0.0.2:8301',
+      'docker02 192.0.2.1:8301',
+      'docker03 10.0.0.2:8301',
+      'docker02 192.0.2.3:8301',
+    ]);
+  });
+
+  it('is tested only against new addresses if all move, also without a leader', () => {
+    const leaderless = withAgents(deployed(before), (agent) => ({ ...agent, leader: '' }));
+    const plan = planApply(after, withInner(leaderless, false));
+    expect(untested(plan)).toEqual([]);
+    expect(pathsIn(plan).map((path) => path.split(' ')[1])).toEqual(
+      [1, 1, 2, 2, 3, 3].map((last) => `10.0.0.${last}:8301`),
+    );
+  });
+
+  it('is tested with the sources that the firewalls stop admitting', () => {
+    const facts = onEach(withInner(deployed(before), true), (found) => ({
+      ...found,
+      sourceTowards: Object.fromEntries(before.hosts.map(({ name }) => [name, inner(found.host)])),
+    }));
+    expect(checksIn(planApply(after, facts))[0]?.closing).toEqual([
+      { host: 'docker01', closed: ['192.0.2.2', '192.0.2.3'], kept: [] },
+    ]);
+  });
+
+  it.each([
+    ['Change the address of node2', 'docker02', 'node2'],
+    ['Change the address of node4', 'docker04', 'node4'],
+  ])('is called “%s”, and its node does not count as removed', (title, host, node) => {
+    const applied = withClients(3, 1);
+    const [topology, facts] = [moving(applied, host), withInner(deployed(applied), true)];
+    const plan = planApply(topology, facts);
+    for (const revision of [applied, undefined]) {
+      const request = requestOf({ topology, facts, plan, applied: revision }, 'apply');
+      expect([english(request.title), request.nodes]).toEqual([title, undefined]);
+    }
+    expect([...(interruptionsOf(topology, facts, plan).get('dc1') ?? [])]).toEqual([[node, 'rejoins']]);
+  });
+});
+
+describe('a new WAN address', () => {
+  const nodes = withClients(2, 1).datacenters.flatMap((one) => one.nodes);
+  const applied: Topology = {
+    ...moving(servers(3), 'docker01', 'advertiseWan'),
+    datacenters: [
+      { name: 'dc1', nodes: nodes.slice(0, 1) },
+      { name: 'dc2', nodes: nodes.slice(1) },
+    ],
+  };
+  const facts = withInner(deployed(applied), true);
+
+  it('is tested from the other datacenter, and its server leaves before the pool is checked', () => {
+    const topology = moving(applied, 'docker02', 'advertiseWan');
+    const plan = planApply(topology, facts);
+    expect(pathsIn(plan)).toEqual(['docker01 10.0.0.2:8302', 'docker02 10.0.0.1:8302']);
+    expect(untested(plan)).toEqual([]);
+    const [leave, replace, federation] = stepsOfKind(plan, 'leave', 'container-replace', 'federation');
+    expect(leave?.action).toMatchObject({ kind: 'leave', member: 'node2', address: '192.0.2.2' });
+    expect([runsAfter(plan, replace, leave), runsAfter(plan, federation, replace)]).toEqual([true, true]);
+    expect(english(requestOf({ topology, facts, plan, applied }, 'apply').title)).toBe(
+      'Change the WAN address of node2',
+    );
+  });
+
+  it('follows the advertise address of a server that has no other', () => {
+    expect(pathsIn(planApply(moving(applied, 'docker02'), facts))).toContain('docker01 10.0.0.2:8302');
+    expect(
+      pathsIn(
+        planApply(
+          {
+            ...applied,
+            hosts: applied.hosts.map((host, at) => (at === 0 ? { ...host, advertise: '10.9.0.1' } : host)),
+          },
+          facts,
+        ),
+      ),
+    ).toEqual([]);
+  });
+
+  it('makes no server leave while the other datacenter is new', () => {
+    const alone = deployed({ ...applied, datacenters: applied.datacenters.slice(0, 1) });
+    const plan = planApply(applied, alone);
+    expect(stepsOfKind(plan, 'container-replace')).toHaveLength(1);
+    expect(stepsOfKind(plan, 'leave', 'address-check')).toEqual([]);
   });
 });
 

@@ -38,7 +38,7 @@ describe('the agents that a plan interrupts', () => {
     const outcomes = [{ ...cluster, logLimit: '20MB' }, plain, { ...cluster, hosts }].map((changed) =>
       interruptionsOf(changed, facts, planApply(changed, facts)).get('dc1')?.get('node3'),
     );
-    expect(outcomes).toEqual(['restarts', 'leaves', 'leaves']);
+    expect(outcomes).toEqual(['restarts', 'leaves', 'rejoins']);
   });
 
   it('include those whose Docker restarts', () => {

@@ -13,6 +13,7 @@ import type { FileBatches } from './file-batches.js';
 import { waitUntilSafeToStop } from './gate.js';
 import type { StepResult } from './scheduler.js';
 import { bootstrapAcl, giveAgentToken, makeTokens, removeTokens } from './steps/acl.js';
+import { checkAddress } from './steps/address-check.js';
 import { setAutopilot } from './steps/autopilot.js';
 import { checkCa, promoteCa } from './steps/ca.js';
 import { rotateConnectCa } from './steps/connect-ca.js';
@@ -134,6 +135,7 @@ const HANDLERS: Omit<StepHandlers, OwnStep> = {
   members: waitForMembers,
   federation: federate,
   'network-check': checkNetwork,
+  'address-check': checkAddress,
   snapshot: saveRunSnapshot,
   'data-backup': backUpData,
 };

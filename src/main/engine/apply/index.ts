@@ -36,6 +36,7 @@ import { rechecked } from './recheck.js';
 import { type ContinuedLineage, changingHosts, lockedHosts, NOT_UP, storeRun } from './run-end.js';
 import { runSteps } from './scheduler.js';
 import { summarise } from './summary.js';
+import { withWayBack } from './way-back.js';
 
 interface PlanRunOptions extends ApplyOptions {
   readonly history: RunHistory;
@@ -201,7 +202,9 @@ export async function applyPlan(
           nodes,
         };
         mayHaveChanged ||= changesHost(step);
-        const result = await executeStep(stepContext, batches, options.steps);
+        const result = await executeStep(stepContext, batches, options.steps).catch((error: unknown) => {
+          throw withWayBack(plan, step, error);
+        });
         if (result === 'done') applications.stepDone(step);
         const completed = completedBy(step);
         if (completed !== undefined) await history.complete(completed);

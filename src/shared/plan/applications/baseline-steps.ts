@@ -13,7 +13,7 @@ import { traitsOf } from '../step-kinds.js';
 import type { Plan, Step, StepKind } from '../types.js';
 import type { BaselineScope } from './baseline-types.js';
 import { addBaselineRemovals, keptScopes } from './baselines.js';
-import { interruptionsOf } from './interruptions.js';
+import { interruptionsOf, isLeaving } from './interruptions.js';
 
 /** One of them may revoke what only a later one replaces, so they are checked together. */
 const TOKEN_STEPS: ReadonlySet<StepKind> = new Set<StepKind>([
@@ -46,7 +46,7 @@ function agentsOf(topology: Topology, facts: Facts, plan: Plan): Agent[] {
     if (found?.reachable !== true) return [];
     const steps = lanes.get(host) ?? [];
     const isNew = has({ steps }, 'container-run') && found.containers.length === 0;
-    const leaves = has({ steps }, 'leave') || interruptions.get(datacenter.name)?.get(node) === 'leaves';
+    const leaves = has({ steps }, 'leave') || isLeaving(interruptions.get(datacenter.name)?.get(node));
     const stays = has({ steps }, 'server-rename') || !(isNew || leaves);
     return { node, host, isServer: role === 'server', found, steps, stays };
   });

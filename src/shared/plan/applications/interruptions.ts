@@ -8,11 +8,13 @@ import { dataVolumeOf, runsServer } from '../server-data.js';
 import { traitsOf } from '../step-kinds.js';
 import type { Plan, StepAction } from '../types.js';
 
-/** An agent that `registers` keeps running, while its node is removed from the catalog and registered again. */
-type Interruption = 'restarts' | 'registers' | 'leaves';
+/** An agent that `registers` keeps running, while its node is removed from the catalog and registered again. One that `rejoins` leaves, and returns at another address. */
+type Interruption = 'restarts' | 'registers' | 'rejoins' | 'leaves';
 
 /** By node name. */
 export type Interrupted = ReadonlyMap<string, Interruption>;
+
+export const isLeaving = (how: Interruption | undefined): boolean => how === 'leaves' || how === 'rejoins';
 
 const advertised = ({ command }: { readonly command: readonly string[] }): string | undefined =>
   parseAgentCommand(command).findLast(({ name }) => name === 'advertise')?.value;
@@ -37,13 +39,19 @@ export function interruptionsOf(
   if (kind === 'destroy') return found;
   const add = (datacenter: string, node: string, how: Interruption): void => {
     const nodes = found.get(datacenter) ?? new Map<string, Interruption>();
-    if (nodes.get(node) !== 'leaves' && (how !== 'restarts' || !nodes.has(node))) nodes.set(node, how);
+    if (!isLeaving(nodes.get(node)) && (how !== 'restarts' || !nodes.has(node))) nodes.set(node, how);
     found.set(datacenter, nodes);
   };
   const placed = new Map(allNodes(topology).map((place) => [place.host.name, place]));
+  const readdressed = new Set(
+    steps.flatMap(({ node, action }) =>
+      action.kind === 'container-replace' && action.addresses ? [node] : [],
+    ),
+  );
+  const leaving = (node: string): Interruption => (readdressed.has(node) ? 'rejoins' : 'leaves');
   for (const step of steps) {
     const { action, host } = step;
-    if (action.kind === 'leave') add(action.datacenter, action.member, 'leaves');
+    if (action.kind === 'leave') add(action.datacenter, action.member, leaving(action.member));
     if (action.kind === 'node-register')
       for (const { name } of action.nodes) add(placed.get(host)?.datacenter.name ?? '', name, 'registers');
     if (!stopsAgent(step, facts) || (action.kind === 'container-replace' && !action.live)) continue;
@@ -54,7 +62,7 @@ export function interruptionsOf(
     if (datacenter === undefined || name === undefined) continue;
     if (action.kind === 'server-rename') add(datacenter, action.from, 'leaves');
     else if (action.kind === 'container-replace' && becomesNewMember(action, facts[host]))
-      add(datacenter, name, 'leaves');
+      add(datacenter, name, leaving(name));
     // Docker is also restarted on hosts that have no agent yet.
     else if (traitsOf(step).agent !== 'engine' || agent !== undefined) add(datacenter, name, 'restarts');
   }

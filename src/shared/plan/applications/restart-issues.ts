@@ -36,6 +36,7 @@ export function singleInstanceIssues(
         code: 'single-instance',
         message: {
           leaves: msg`These services drop out of discovery, because all their healthy instances are on nodes that leave ${datacenter}: ${names}`,
+          rejoins: msg`These services depend on nodes of ${datacenter} that change their address, and drop out of discovery until they are registered again: ${names}`,
           registers: msg`These services depend on one node of ${datacenter}, and drop out of discovery until that node has registered again: ${names}`,
           restarts: msg`These services depend on one node of ${datacenter}, and can drop out of discovery from its restart until their checks pass again: ${names}`,
         }[how],
@@ -50,6 +51,12 @@ const OUTCOMES = {
     severity: 'warning',
     code: 'locks-lost',
     message: msg`These locks will be lost, because their nodes leave the cluster: ${locks}`,
+    hint: msg`Fail over the applications that hold them first.`,
+  }),
+  rejoins: (locks) => ({
+    severity: 'warning',
+    code: 'locks-lost',
+    message: msg`Expect to lose these locks, because their nodes rejoin at another address: ${locks}`,
     hint: msg`Fail over the applications that hold them first.`,
   }),
   registers: (locks) => ({

@@ -1,10 +1,12 @@
-/** Nodes that get another advertise address on the same host. */
+/** Nodes that get another advertise or WAN address on the same host. */
 
 import { parseAgentCommand } from '../../consul/index.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { canonicalAddress, isIpAddress, sameAddress } from '../../values/index.js';
 import type { ContainerFacts, ReachableFacts } from '../facts.js';
 import { isOurs } from '../host/compare.js';
+import { runsServer } from '../server-data.js';
+import type { AddressChange } from './address-types.js';
 
 /** Returns the address that a node's container advertises, if the document has another one. */
 export function formerAddress(node: DesiredNode, existing: ContainerFacts | undefined): string | undefined {
@@ -14,6 +16,32 @@ export function formerAddress(node: DesiredNode, existing: ContainerFacts | unde
   return isIpAddress(address) && !sameAddress(address, node.advertise)
     ? canonicalAddress(address)
     : undefined;
+}
+
+const wanOption = (command: readonly string[]): string | undefined =>
+  parseAgentCommand(command).findLast(({ name }) => name === 'advertise-wan')?.value;
+
+/**
+ * Returns the addresses that change when a node's container is recreated.
+ * @param isFederated another datacenter is deployed, and knows the node's WAN address
+ */
+export function addressChanges(
+  node: DesiredNode,
+  existing: ContainerFacts | undefined,
+  isFederated: boolean,
+): AddressChange[] {
+  if (existing === undefined || !isOurs(existing, node)) return [];
+  const former = formerAddress(node, existing);
+  const lan: AddressChange[] =
+    former === undefined ? [] : [{ key: 'advertise', from: former, to: node.advertise }];
+  const options = [wanOption(existing.command), wanOption(node.container.command)];
+  const given = options.filter((option) => option !== undefined).length;
+  // A server without the option uses its advertise address. A client has the option only with wanServices.
+  if (!isFederated || given < (node.role === 'server' && runsServer(existing) ? 1 : 2)) return lan;
+  const [from = former ?? node.advertise, to = node.advertise] = options;
+  return isIpAddress(from) && isIpAddress(to) && !sameAddress(from, to)
+    ? [...lan, { key: 'advertiseWan', from: canonicalAddress(from), to }]
+    : lan;
 }
 
 export const hasAddress = ({ addresses }: ReachableFacts, address: string): boolean =>

@@ -89,19 +89,23 @@ export function addReplacements(
 ): string[] {
   const ids: string[] = [];
   const live = leadership === 'led';
-  let gate = after;
   const wanted = works.filter(({ need }) => need === 'replace');
+  const tests = wanted.find(({ move }) => move !== undefined)?.move?.tests ?? [];
+  let gate = [...after, ...tests.filter((id) => !after.includes(id))];
   for (const group of restartBatches(wanted, atOnce)) {
     const ended: string[] = [];
     for (const work of group) {
-      const { node, existing } = work;
+      const { node, existing, move } = work;
       if (existing === undefined) continue;
       const lane = builder.lane(node);
       if (live && node.role === 'client' && runsServer(existing)) addStepDown(lane, existing, gate);
       if (work.turn !== undefined) addGatedFiles(lane, work.turn, gate);
       work.beforeReplace?.(lane, gate);
-      const from = runsServer(existing) && node.role === 'server' ? formerAddress(node, existing) : undefined;
-      if (live && from !== undefined) addLeaveOfAddress(lane, existing, from, gate);
+      const movesServer = move !== undefined && runsServer(existing) && node.role === 'server';
+      const from = movesServer
+        ? (formerAddress(node, existing) ?? canonicalAddress(node.advertise))
+        : undefined;
+      if (live && from !== undefined) addLeaveOfAddress(lane, existing, from, move?.changes ?? [], gate);
       const promoted = live && node.role === 'server' && !runsServer(existing);
       const version = versionToCome(node, work.facts);
       ended.push(
@@ -114,6 +118,7 @@ export function addReplacements(
             live,
             ...(promoted ? { promoted } : {}),
             ...(from === undefined ? {} : { from }),
+            ...(move === undefined ? {} : { addresses: move.changes }),
           },
           {
             title: msg`Recreate ${node.role} ${node.node}`,

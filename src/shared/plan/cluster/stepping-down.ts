@@ -1,12 +1,13 @@
 /**
  * A server that becomes a client leaves Raft first, or it would remain a peer indefinitely. So does one that gets another address, because
- * gossip refuses a second address for a member's name.
+ * gossip refuses a second address for a member's name, in the LAN pool and in the WAN pool.
  */
 
 import { commandLine } from '../../shell/quote.js';
 import { msg } from '../../text/index.js';
 import type { Lane } from '../builder.js';
 import type { ContainerFacts } from '../facts.js';
+import type { AddressChange } from './address-types.js';
 import { formerAddress } from './addresses.js';
 
 /** Returns the commands that make the agent in a container leave permanently. */
@@ -39,15 +40,16 @@ export function addLeaveOfAddress(
   lane: Lane,
   { id, name }: ContainerFacts,
   address: string,
+  changes: readonly AddressChange[],
   needs: readonly string[],
 ): void {
-  const { node: member, advertise, datacenter } = lane.node;
+  const { node: member, datacenter } = lane.node;
   lane.add(
     { kind: 'leave', datacenter, member, address, server: true, container: { id, name } },
     {
       title: msg`Remove the old address of ${member} from the cluster`,
-      before: msg`a member, at ${address}`,
-      after: msg`stopped; it rejoins at ${advertise} with its data`,
+      before: msg`a member, at ${changes.map(({ from }) => from)}`,
+      after: msg`stopped; it rejoins at ${changes.map(({ to }) => to)} with its data`,
       risk: 'medium',
       note: msg`One server at a time, and only while the others keep quorum without it.`,
       commands: leaveCommands(name),

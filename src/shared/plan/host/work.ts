@@ -6,7 +6,7 @@ import type { Lane } from '../builder.js';
 import type { GuardNeed } from '../capability-data/container-api.js';
 import type { DnsNeed } from '../capability-data/dns.js';
 import type { TimerNeed } from '../capability-data/scheduled-snapshots.js';
-
+import type { AddressChange } from '../cluster/address-types.js';
 import type { ContainerFacts, ReachableFacts } from '../facts.js';
 import type { SecretNeed } from '../security/secrets.js';
 import type { RecordedState } from '../types.js';
@@ -46,6 +46,8 @@ export interface NodeWork {
   readonly held?: readonly Message[];
   /** Steps that must succeed before its new container starts. */
   readonly after?: readonly string[];
+  /** Its new addresses, and the tests that must pass before it is stopped; absent if it keeps its addresses. */
+  readonly move?: { readonly changes: readonly AddressChange[]; readonly tests: readonly string[] };
   /** Step that starts it, if an earlier phase has added one. */
   readonly started?: string;
   readonly services: ServicesNeed;

@@ -51,7 +51,14 @@ export function membershipOf({ topology, plan: { steps, issues }, applied }: Pla
       }),
     );
   const promoted = nodesOf(replaced.filter(({ action }) => action.promoted === true));
-  const demoted = nodesOf(replaced.filter(({ node }) => leaves.some(({ action }) => action.member === node)));
+  const clients = new Set(nodes.flatMap(({ node }) => (node.role === 'client' ? node.name : [])));
+  const demoted = nodesOf(replaced).filter(
+    (name) => clients.has(name) && leaves.some(({ action }) => action.member === name),
+  );
+  const readdressed = replaced.filter(({ action }) => action.addresses !== undefined);
+  const onlyInWan = readdressed.filter(({ action }) =>
+    action.addresses?.every(({ key }) => key === 'advertiseWan'),
+  );
   const otherRole = new Set([...promoted, ...demoted]);
   const moved = nodes.filter(({ node }) => movedFrom.has(node.name));
   const targets = namesOr(
@@ -91,9 +98,17 @@ export function membershipOf({ topology, plan: { steps, issues }, applied }: Pla
   const picture: Pick<PlanRequest, 'nodes'> =
     changes.length === 0 ? {} : { nodes: { before: [...before, ...removed], after } };
   return {
-    purposes: [...changes, ...aboutAgents(started, (which) => msg`Start ${which}`)],
+    purposes: [
+      ...changes,
+      ...aboutAgents(
+        nodesOf(readdressed.filter((step) => !onlyInWan.includes(step))),
+        (which) => msg`Change the address of ${which}`,
+      ),
+      ...aboutAgents(nodesOf(onlyInWan), (which) => msg`Change the WAN address of ${which}`),
+      ...aboutAgents(started, (which) => msg`Start ${which}`),
+    ],
     /** Nodes that need no other description. */
-    described: new Set([...added, ...movedFrom.keys(), ...otherRole]),
+    described: new Set([...added, ...movedFrom.keys(), ...otherRole, ...nodesOf(readdressed)]),
     picture,
   };
 }

@@ -221,8 +221,9 @@ export async function makeLeave(action: Leave, context: StepContext): Promise<St
         throw dockerError(context.connection.host.name, msg`cannot stop ${container.name}`, error);
       }));
     const others = remaining.length > 0 ? remaining : servers;
-    // The only server stays in its own Raft configuration, and no other can confirm that it has left.
-    const isAlone = others.length === 0 && context.nodes.get(action.member)?.formerAddress !== undefined;
+    // The only server stays in its own Raft configuration. Other datacenters may not hear it at its old address, so the federation step
+    // waits for them instead.
+    const isAlone = remaining.length === 0 && context.nodes.get(action.member)?.formerAddress !== undefined;
     if (!isAlone) await waitUntilLeft(action, others, context, startAgain);
     return 'done';
   };

@@ -100,6 +100,15 @@ const SOURCE_PORT_RULES = `PATH=$PATH:/usr/sbin:/sbin
 const filtersBySourcePort = async (peer: HostConnection): Promise<boolean> =>
   (await peer.script(SOURCE_PORT_RULES, [], { root: 'if-possible' })).stdout.trim() !== '';
 
+/** Returns a name that no node has, and that an agent logs when it is pinged for it. */
+export const unknownNode = (): string => `raftyard-port-test-${randomBytes(4).toString('hex')}`;
+
+/** Returns the end of the log of a host's agent, with room for this many pings. */
+export async function logOn(context: StepContext, host: string, pings: number): Promise<string> {
+  const docker = await (await context.connectionOf(host)).docker();
+  return await logOf(docker.getContainer(nodeOn(context, host)?.container ?? ''), LOG_LINES + pings);
+}
+
 /**
  * Returns whether a peer's firewall drops datagrams that are not replies. Between agents that have just pinged each other, a stateful
  * firewall takes everything for a reply, so gossip seems to work. The evidence is the peer's log, which names a ping for an unknown node. A
@@ -107,35 +116,32 @@ const filtersBySourcePort = async (peer: HostConnection): Promise<boolean> =>
  */
 async function dropsNewFlows(
   context: StepContext,
-  { host, address }: Probe,
+  { host, address, port }: Probe,
   key: string | undefined,
 ): Promise<boolean> {
   const peer = await context.connectionOf(host);
-  const name = (): string => `raftyard-port-test-${randomBytes(4).toString('hex')}`;
-  const [remote, local] = [name(), name()];
+  const [remote, local] = [unknownNode(), unknownNode()];
   await Promise.all([
-    sendProbes(context.connection, sealed(ping(remote), key), [`udp/${address}/8301`]),
-    sendProbes(peer, sealed(ping(local), key), gossipPortsOf(address)),
+    sendProbes(context.connection, sealed(ping(remote), key), [`udp/${address}/${port}`]),
+    sendProbes(peer, sealed(ping(local), key), gossipPortsOf(address, port)),
   ]);
-  const log = await logOf(
-    (await peer.docker()).getContainer(nodeOn(context, host)?.container ?? ''),
-    LOG_LINES,
-  );
+  const log = await logOn(context, host, 2);
   return log.includes(local) && !log.includes(remote) && !(await filtersBySourcePort(peer));
 }
 
 /** Returns the silent probes of the peers that answer over TCP. */
-const onlyOverUdp = (silent: readonly Probe[]): readonly Probe[] =>
+export const onlyOverUdp = (silent: readonly Probe[]): readonly Probe[] =>
   silent.filter(({ host }) => !silent.some((other) => other.host === host && other.protocol === 'tcp'));
 
 /** Returns where a host can reach its own agent, which listens on all addresses or only on this one. */
-const gossipPortsOf = (address: string): string[] => ['127.0.0.1', address].map((own) => `udp/${own}/8301`);
+const gossipPortsOf = (address: string, port: number): string[] =>
+  ['127.0.0.1', address].map((own) => `udp/${own}/${port}`);
 
 /**
  * Returns the probes without the UDP ones whose peers answer this host's agent. A probe's own answer is lost if it comes from another
  * address of the peer, or if a firewall admits only Consul's ports.
  */
-async function withoutWorkingGossip(
+export async function withoutWorkingGossip(
   context: StepContext,
   silent: readonly Probe[],
   key: string | undefined,
@@ -143,7 +149,10 @@ async function withoutWorkingGossip(
   const { connection } = context;
   const relays = onlyOverUdp(silent).map((probe) => {
     const packet = octal(sealed(indirectPing(probe.address, probe.port), key));
-    return { probe, ports: gossipPortsOf(connection.host.advertise).map((own) => `${own}=${packet}`) };
+    return {
+      probe,
+      ports: gossipPortsOf(connection.host.advertise, probe.port).map((own) => `${own}=${packet}`),
+    };
   });
   if (relays.length === 0) return silent;
   const answered = await sendProbes(
@@ -177,7 +186,7 @@ export async function storedKey(context: StepContext): Promise<string | undefine
 }
 
 /** Returns the keys of a host's agent, which `consul keyring` may have changed, with the primary key first; empty if they are unknown. */
-async function keysOn(context: StepContext, host: string): Promise<readonly string[]> {
+export async function keysOn(context: StepContext, host: string): Promise<readonly string[]> {
   const id = nodeOn(context, host)?.container;
   const connection = await context.connectionOf(host).catch(() => null);
   if (id === undefined || connection === null) return [];

@@ -76,6 +76,7 @@ const STEP_PROGRESS: Record<StepKind, Message> = {
   members: msg`waiting for agents…`,
   federation: msg`joining the other datacenters…`,
   'network-check': msg`testing ports to other nodes…`,
+  'address-check': msg`testing ports to other nodes…`,
   'engine-resume': msg`restarting Docker…`,
   'engine-dns': msg`restarting Docker…`,
   'engine-dns-write': msg`changing Docker’s settings…`,
