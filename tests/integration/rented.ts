@@ -55,13 +55,20 @@ export async function withRule<T>(host: string, rule: string, work: () => Promis
   return await work().finally(() => onRented(host, `iptables -D ${rule}`));
 }
 
+/** Returns a rule that drops these incoming packets as a provider's firewall does. Raftyard would open the chain INPUT. */
+export const dropping = (match: string): string => `PREROUTING -t mangle ${match} -j DROP`;
+
 /** Applies a change of address that must fail its test, and returns the error. No container may have restarted. */
 export async function refusedMove(topology: Topology, secrets: ClusterSecrets): Promise<string> {
   const started = "docker ps -q | xargs -r docker inspect -f '{{.Id}} {{.State.StartedAt}}'";
   const containers = () => Promise.all(HOSTS.map((host) => onRented(host, started)));
   const before = await containers();
-  const { failed } = (await applyTo(topology, { secrets })).summary;
-  expect(failed.map(({ step }) => step.split('/')[1])).toEqual(['address-check']);
+  const { summary } = await applyTo(topology, { secrets });
+  const { failed } = summary;
+  expect(
+    failed.map(({ step }) => step.split('/')[1]),
+    JSON.stringify(summary),
+  ).toEqual(['address-check']);
   expect(await containers()).toEqual(before);
   return failed[0]?.error.message ?? '';
 }

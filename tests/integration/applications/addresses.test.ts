@@ -14,6 +14,7 @@ import type { Host, Node, Topology } from '../../../src/shared/topology/types.js
 import { reaches } from '../../../src/shared/values/index.js';
 import { Relay } from '../../bench/lib/relay.mjs';
 import {
+  dropping,
   expectNoChange,
   HOSTS,
   ipv6Address,
@@ -142,7 +143,7 @@ privatePorts: [consul, 8080-8089]
       const [server, inner] = [publicAddress('docker01'), privateAddress('docker02')];
       const after = withHosts(before, ({ name }) => (name === 'docker02' ? { advertise: inner } : {}));
       expect(
-        await withRule('docker02', `INPUT -d ${inner} -p udp -j DROP`, () => refusedMove(after, secrets)),
+        await withRule('docker02', dropping(`-d ${inner} -p udp`), () => refusedMove(after, secrets)),
       ).toBe(`docker02 cannot move to ${inner}: no response: docker01 → docker02 (${inner}) 8301/udp`);
       await untilResolved('web.service.consul', publicAddress('docker02'));
       await apply(after);
@@ -170,8 +171,8 @@ privatePorts: [consul, 8080-8089]
         );
         return;
       }
-      const blocked = `OUTPUT -d ${privateAddress('docker01')} -j DROP`;
-      expect(await withRule('docker02', blocked, () => refusedMove(after, secrets))).toContain('8300/tcp');
+      const blocked = dropping(`-d ${privateAddress('docker01')}`);
+      expect(await withRule('docker01', blocked, () => refusedMove(after, secrets))).toContain('8300/tcp');
       await apply(after);
       await expectSettled(after);
       await untilResolved('app.service.consul', privateAddress('docker01'));
@@ -248,7 +249,7 @@ privatePorts: [consul, 8080-8089]
         if (old === 'is gone') await onRented('docker02', `ip addr del ${former}/24 dev eth0`);
         else
           expect(
-            await withRule('docker02', `INPUT -d ${address} -j DROP`, () => refusedMove(topology, secrets)),
+            await withRule('docker02', dropping(`-d ${address}`), () => refusedMove(topology, secrets)),
           ).toContain(`docker01 → docker02 (${address}) 8302/udp`);
         await apply(topology);
         const token = `-H 'X-Consul-Token: ${secrets.value(WRITE_TOKEN)}'`;

@@ -16,6 +16,7 @@ import { temporaryFolder } from '../../temporary.js';
 import { guardTraces, inContainer, onNewNetwork } from '../container-api.js';
 import { install } from '../packages.js';
 import {
+  dropping,
   ECHO_PORT,
   expectNoChange,
   HOSTS,
@@ -319,7 +320,9 @@ describe('a server’s address', () => {
   it('stays if one of the other hosts does not reach the new one', async () => {
     const address = privateAddress(HOME);
     const moved = { ...topology, ...advertising((host) => (host === HOME ? address : undefined)) };
-    const error = await withRule(THIRD, `OUTPUT -d ${address} -j DROP`, () => refusedMove(moved, secrets));
+    const error = await withRule(HOME, dropping(`-s ${privateAddress(THIRD)}`), () =>
+      refusedMove(moved, secrets),
+    );
     expect(error).toContain(`${HOME} cannot move to ${address}: no response: ${THIRD} → ${HOME}`);
     expect(error).not.toContain(CALLER);
     await untilCalled();
