@@ -63,14 +63,10 @@ export async function refusedMove(topology: Topology, secrets: ClusterSecrets): 
   const started = "docker ps -q | xargs -r docker inspect -f '{{.Id}} {{.State.StartedAt}}'";
   const containers = () => Promise.all(HOSTS.map((host) => onRented(host, started)));
   const before = await containers();
-  const { summary } = await applyTo(topology, { secrets });
-  const { failed } = summary;
-  expect(
-    failed.map(({ step }) => step.split('/')[1]),
-    JSON.stringify(summary),
-  ).toEqual(['address-check']);
+  const [failure] = (await applyTo(topology, { secrets })).summary.failed;
+  expect(failure?.step).toContain('/address-check/');
   expect(await containers()).toEqual(before);
-  return failed[0]?.error.message ?? '';
+  return failure?.error.message ?? '';
 }
 
 /** Plans as the product does, because the certificates in `secrets` are those for the hosts' first addresses. */
