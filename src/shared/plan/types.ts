@@ -286,7 +286,8 @@ export type StepAction =
       /** Container that replaces this one: nothing is removed before its agent is healthy. */
       readonly successor?: string;
     }
-  | { readonly kind: 'join'; readonly addresses: readonly string[] }
+  /** `again`: the agent has a leader, and the others no longer look for it. */
+  | { readonly kind: 'join'; readonly addresses: readonly string[]; readonly again?: true }
   | {
       readonly kind: 'quorum';
       readonly datacenter: string;

@@ -181,6 +181,9 @@ describe('a new WAN address', () => {
     expect(pathsIn(plan)).toEqual(['docker01 10.0.0.2:8302', 'docker02 10.0.0.1:8302']);
     expect(untested(plan)).toEqual([]);
     const [leave, replace, federation] = stepsOfKind(plan, 'leave', 'container-replace', 'federation');
+    expect(stepsOfKind(plan, 'join')).toMatchObject([
+      { host: 'docker02', action: { addresses: ['192.0.2.3'], again: true }, needs: [replace?.id] },
+    ]);
     expect(leave?.action).toMatchObject({ kind: 'leave', member: 'node2', address: '192.0.2.2' });
     expect([runsAfter(plan, replace, leave), runsAfter(plan, federation, replace)]).toEqual([true, true]);
     expect(english(requestOf({ topology, facts, plan, applied }, 'apply').title)).toBe(

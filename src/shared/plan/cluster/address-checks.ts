@@ -3,7 +3,7 @@
 import { sourceOfRule } from '../../shell/firewall.js';
 import { commandLine } from '../../shell/quote.js';
 import { msg } from '../../text/index.js';
-import { insideOf } from '../../values/index.js';
+import { insideOf, LARGE_CLUSTER } from '../../values/index.js';
 import type { PlanBuilder } from '../builder.js';
 import { type Draft, nodeWorkOf } from '../draft.js';
 import type { NodeWork } from '../host/work.js';
@@ -144,4 +144,37 @@ export function addAddressChecks(builder: PlanBuilder, draft: Draft): Pick<Draft
     datacenters: draft.datacenters.map((one) => ({ ...one, works: one.works.map(withMove) })),
     saved: [...draft.saved, ...tests],
   };
+}
+
+/**
+ * Adds the step in which a datacenter's only server finds its clients again after a change of its WAN address. It has forgotten them by
+ * leaving, and they join only at their start. Gossip spreads the news from those that it reaches.
+ */
+export function addJoinOfClients(
+  builder: PlanBuilder,
+  works: readonly NodeWork[],
+  needs: readonly string[],
+): string[] {
+  const [server, ...others] = works.filter(isServer);
+  const addresses = works
+    .flatMap((work) => (isServer(work) ? [] : work.node.advertise))
+    .slice(0, LARGE_CLUSTER);
+  const isWanOnly = server?.move?.changes.every(({ key }) => key === 'advertiseWan') === true;
+  if (!isWanOnly || others.length > 0 || addresses.length === 0) return [];
+  const { host, node, container } = server.node;
+  return [
+    builder.add(
+      host,
+      { kind: 'join', addresses, again: true },
+      {
+        node,
+        title: msg`Join the cluster as soon as the agent responds`,
+        before: msg`agents not joined`,
+        after: msg`one LAN gossip pool: ${addresses}`,
+        risk: 'none',
+        commands: [commandLine(['docker', 'exec', container.name, 'consul', 'join', ...addresses])],
+        needs,
+      },
+    ),
+  ];
 }

@@ -9,6 +9,7 @@ import { type NodeOptions, planNode } from '../host/node.js';
 import type { Datacenter, NodeWork } from '../host/work.js';
 import { isLarge, isSampled } from '../scale.js';
 import { addClientRestarts } from '../security/certificates.js';
+import { addJoinOfClients } from './address-checks.js';
 import { followsServers } from './autopilot.js';
 import { leadershipOf } from './leadership.js';
 import { addNetworkChecks } from './network-checks.js';
@@ -141,7 +142,8 @@ export function addServers(
   if (large && own.length > 0) addJoin(builder, servers, leadership === 'new' ? [...own, ...replaced] : own);
   else if (!large && started.size > 0)
     addJoin(builder, begun, leadership === 'new' ? ids : [...started.values()]);
-  const quorum = addQuorum(builder, [...servers, ...away], [...own, ...replaced]);
+  const rejoined = addJoinOfClients(builder, works, replaced);
+  const quorum = addQuorum(builder, [...servers, ...away], [...own, ...replaced, ...rejoined]);
   addClientRestarts(
     builder,
     works.filter((work) => work.certificates?.restart && !tokenless.includes(work)),

@@ -1,5 +1,8 @@
+import { agentToken } from '../../../../shared/desired/index.js';
+import { toEnvelope } from '../../../../shared/errors.js';
 import { english, msg } from '../../../../shared/text/index.js';
-import { type Action, agentOf, pollInStep, type StepContext } from '../context.js';
+import { retry } from '../../../lib/wait.js';
+import { type Action, agentOf, agentWith, pollInStep, type StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
 
 const DEADLINE_MS = 20_000;
@@ -10,12 +13,26 @@ const PAUSE_MS = 40;
  */
 const SILENT_MS = 5_000;
 
+/** Joins a server to the clients that it has left. One that is down finds the server at its next start. */
+async function joinAgain({ addresses }: Action<'join'>, context: StepContext): Promise<StepResult> {
+  const api = agentWith(context, agentToken(context.step.node ?? ''));
+  await Promise.all(
+    addresses.map((address) =>
+      retry({ everyMs: 500, withinMs: DEADLINE_MS, signal: context.signal, isTransient: () => true }, () =>
+        api.join(address),
+      ).catch((error: unknown) => context.output(`${address}: ${english(toEnvelope(error).message)}\n`)),
+    ),
+  );
+  return 'done';
+}
+
 /**
  * Joins all addresses in parallel as soon as the local agent answers, instead of waiting for the first interval of `-retry-join`. Failed
  * joins are only reported: the quorum step verifies the cluster.
  * Source: https://developer.hashicorp.com/consul/api-docs/agent#join-agent
  */
 export async function joinAgents(action: Action<'join'>, context: StepContext): Promise<StepResult> {
+  if (action.again) return await joinAgain(action, context);
   // A join needs agent:write, and no token is valid before there is a leader. Each attempt would only add errors to the agent's log.
   if (context.topology.secure.acl) return 'skipped';
   const { absent } = context.apply;
