@@ -183,7 +183,7 @@ it('is no problem for status, and puts the instance back when the program is kil
 
 more.it('is no problem while the new instance starts, and no change in a plan', async () => {
   const id = await started('--wait 0 web ship web 8087 broken', 'to pass');
-  await eventually(() => consul('docker01', 'health/checks/web')).toContain('404');
+  await eventually(() => consul('docker03', 'agent/checks')).toContain('404');
   for (const command of ['status', 'doctor']) {
     const { code, text } = await computer.unlocked(command, computer.file);
     expect(code, text).toBe(0);
