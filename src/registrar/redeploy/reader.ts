@@ -1,6 +1,6 @@
 /** Reads the host and the catalog for a redeploy, and repeats that until it can decide. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { registeredContainers } from '../../shared/capabilities/registrar/labels/ownership.js';
+import { Alarm } from '../alarm.js';
 import type { ContainerView } from '../containers.js';
 import { messageOf } from '../http.js';
 import { Mapper } from '../mapper.js';
@@ -71,7 +71,7 @@ export class Reader {
     patienceMs: number,
     decide: (reading: Reading) => T | undefined,
   ): Promise<T> {
-    for (let readAt = performance.now(); ; await sleep(POLL_MS, undefined, { signal })) {
+    for (let readAt = performance.now(); ; await new Alarm().sleep(POLL_MS)) {
       const reading = await this.read().catch((error: unknown) => {
         if (performance.now() - readAt < patienceMs) return undefined;
         throw new Failure(`${messageOf(error)} "raftyard status FILE" shows what to repair.`);

@@ -6,7 +6,7 @@ import type { GoneServer } from '../plan/facts.js';
 import { WORK_KINDS, WORK_STATES } from '../plan/open-work/record.js';
 import type { KeyringFacts } from '../plan/security/keyring-types.js';
 import { type FolderFacts, isArchiveName } from '../probes/snapshot-folder.js';
-import type { SnapshotSummary } from '../snapshots/label.js';
+import type { SnapshotSummary } from '../probes/snapshot-summary.js';
 import { msg } from '../text/index.js';
 import {
   date,

@@ -1,4 +1,6 @@
 /** What tells one snapshot from another, in the same words everywhere. */
+
+import { CLOCK_SLACK_MS } from '../probes/snapshot-summary.js';
 import {
   exactTimeText,
   format,
@@ -28,9 +30,6 @@ export type SnapshotReason = keyof typeof REASONS;
 export const STALE_NOTE = msg`This snapshot is stale: no leader confirmed it, so it may lack the last writes.`;
 
 export const OTHER_CLUSTER_MARK = msg`another cluster{#snapshot}`;
-
-/** A host's clock may be a little ahead of this computer's. */
-export const CLOCK_SLACK_MS = 10 * 60_000;
 
 /** Returns whether a wrong clock has dated a snapshot. */
 export const isInFuture = ({ takenAt }: Pick<StoredSnapshot, 'takenAt'>, now: number): boolean =>
@@ -91,16 +90,4 @@ export function snapshotLabel(
 export function snapshotToOffer(snapshots: readonly StoredSnapshot[]): StoredSnapshot | undefined {
   const own = ownSnapshots(snapshots);
   return own.find(({ stale, reason }) => !stale && reason !== 'before-restore') ?? own[0];
-}
-
-/** What the advice after a loss of data knows about a snapshot on this computer. Reports of earlier releases have only the first three. */
-export interface SnapshotSummary
-  extends Pick<
-    StoredSnapshot,
-    'datacenter' | 'name' | 'takenAt' | 'lineage' | 'reason' | 'beforeLoss' | 'keyCount'
-  > {
-  readonly index?: number;
-  /** IDs of its servers. */
-  readonly servers?: readonly string[];
-  readonly stale?: boolean;
 }

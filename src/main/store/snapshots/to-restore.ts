@@ -1,8 +1,9 @@
 /** Selects the snapshots on this computer that the advice after a loss of data needs. */
 
 import { groupBy } from '../../../shared/group-by.js';
+import type { SnapshotSummary } from '../../../shared/probes/snapshot-summary.js';
 import type { StoredSnapshot } from '../../../shared/snapshots/index.js';
-import { ownSnapshots, type SnapshotSummary } from '../../../shared/snapshots/label.js';
+import { ownSnapshots } from '../../../shared/snapshots/label.js';
 import { defined } from '../../../shared/values/defined.js';
 import { shareServer } from '../cluster-identities.js';
 import { serverIdsOf } from './origin.js';

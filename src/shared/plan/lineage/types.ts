@@ -1,5 +1,5 @@
 /** The identity of a deployed cluster, and the revisions of its document. */
-import type { SnapshotSummary } from '../../snapshots/label.js';
+import type { SnapshotSummary } from '../../probes/snapshot-summary.js';
 import type { Text } from '../../text/index.js';
 
 /** One deployment of a document's `id`, from its first apply until it is destroyed. */

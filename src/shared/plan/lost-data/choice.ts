@@ -1,7 +1,7 @@
 /** Chooses the snapshot to restore after a loss of data. Plans, `status`, `doctor` and the window all take it from here. */
 
 import { type FolderFacts, timeOfArchive } from '../../probes/snapshot-folder.js';
-import { CLOCK_SLACK_MS, type SnapshotSummary } from '../../snapshots/label.js';
+import { CLOCK_SLACK_MS, type SnapshotSummary } from '../../probes/snapshot-summary.js';
 
 /** A folder of the cluster's own snapshots. */
 export interface HostFolder extends FolderFacts {
