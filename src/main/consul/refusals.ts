@@ -52,7 +52,12 @@ export const namesAclObject = (path: string): boolean => /^\/v1\/acl\/(token|pol
 
 /** Consul does not know the request's token. It has done nothing, and the refusal says nothing about what exists. */
 export class UnknownToken extends Absent {
-  constructor(host: string, code?: ErrorCode) {
+  /** @param isUnbootstrapped whether Consul added that it has no tokens at all, as newer versions do */
+  constructor(
+    host: string,
+    code?: ErrorCode,
+    readonly isUnbootstrapped = false,
+  ) {
     super(msg`Consul does not know the ACL token (403, ACL not found)`, host, 403, {
       code,
       hint: msg`The token may have expired, or been deleted or replaced. If you supply it, use the SecretID of a current token. If Raftyard manages it, get the latest secrets from whoever last changed the cluster.`,

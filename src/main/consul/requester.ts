@@ -136,7 +136,12 @@ export function requesterFor(connection: HostConnection, options: ConsulApiOptio
     if (response.tokenSent === false || path === OWN_TOKEN) return response;
     if (!saysAclNotFound(response) && !(response.status === 404 && namesAclObject(path))) return response;
     const own = namesAclObject(path) ? await send('GET', OWN_TOKEN) : response;
-    if (saysAclNotFound(own)) throw new UnknownToken(host, own.loginRefused ? 'auth-failed' : 'consul-api');
+    if (saysAclNotFound(own))
+      throw new UnknownToken(
+        host,
+        own.loginRefused ? 'auth-failed' : 'consul-api',
+        /must be bootstrapped/.test(own.body),
+      );
     return own.status === 200 ? response : refuse(OWN_TOKEN, own);
   }
 
