@@ -6,10 +6,10 @@ import { expect, it } from 'vitest';
 const PARTS = [
   {
     name: 'the path of a newcomer',
-    budget: 5_500,
+    budget: 5_600,
     paths: /^(README|docs\/install|docs\/guide\/en\/(first-cluster|containers|concepts|production))\.md$/,
   },
-  { name: 'the tasks', budget: 13_100, paths: /^docs\/guide\// },
+  { name: 'the tasks', budget: 12_900, paths: /^docs\/guide\// },
   {
     name: 'the generated reference',
     budget: 21_500,
@@ -20,10 +20,10 @@ const PARTS = [
   { name: 'the page on updating', budget: 2_200, paths: /^docs\/updating\.md$/ },
   {
     name: 'the pages for contributors',
-    budget: 13_700,
+    budget: 13_950,
     paths: /^(CONTRIBUTING\.md$|docs\/(design|development)\/)/,
   },
-  { name: 'the written reference', budget: 30_700, paths: /./ },
+  { name: 'the written reference', budget: 31_650, paths: /./ },
 ];
 
 const pages = [

@@ -93,6 +93,7 @@ const OTHER_OPTIONS = Object.values({
   'the desktop app': '--allow-no-sandbox --no-sandbox',
   'the demo script': '--apply --cli',
   'generated scripts': '--check --undo',
+  redeploy: '--last --wait',
   docker: '--container-label --dns --dns-search --net --remove-orphans --rm --stop-timeout --ulimit --userns',
   npm: '--ignore-scripts',
   'redis-server': '--requirepass',
