@@ -209,22 +209,20 @@ export async function checkAddress(
     });
   const all = paths.flatMap(connectionsOf);
   const { results, keys } = await tryAll(context, all);
-  let blocked: readonly Connection[] = all.filter((one) => results.get(one) === 'blocked');
-  let sources: ReadonlyMap<Connection, string> = new Map();
-  if (blocked.every((one) => one.protocol === 'udp' && keys.has(one))) {
-    const closers = new Set(closing.map(({ host }) => host));
-    const datagrams = all.filter(
-      (one) => one.protocol === 'udp' && keys.has(one) && (closers.has(one.host) || blocked.includes(one)),
-    );
-    sources = await sourcesOf(context, datagrams, keys);
-    // An answer is lost if it comes from another address of the host, although gossip accepts it.
-    const unlogged = blocked.filter((one) => !sources.has(one));
-    blocked = await byHost(context, unlogged, 'from', async (from, own) => {
-      const sender = { ...context, connection: await context.connectionOf(from) };
-      const silent = await withoutWorkingGossip(sender, own, own[0] && keys.get(own[0]));
-      return own.filter((one) => silent.includes(one));
-    });
-  }
+  const silent = all.filter((one) => results.get(one) === 'blocked');
+  const closers = new Set(closing.map(({ host }) => host));
+  const datagrams = all.filter(
+    (one) => one.protocol === 'udp' && keys.has(one) && (closers.has(one.host) || silent.includes(one)),
+  );
+  const sources = await sourcesOf(context, datagrams, keys);
+  // An answer is lost if it comes from another address of the host, although gossip accepts it.
+  const unlogged = datagrams.filter((one) => silent.includes(one) && !sources.has(one));
+  const lost = await byHost(context, unlogged, 'from', async (from, own) => {
+    const sender = { ...context, connection: await context.connectionOf(from) };
+    const left = await withoutWorkingGossip(sender, own, own[0] && keys.get(own[0]));
+    return own.filter((one) => left.includes(one));
+  });
+  const blocked = silent.filter((one) => !datagrams.includes(one) || lost.includes(one));
   if (blocked.length > 0)
     throw failure(
       msg`no response: ${firstOf(namesOf(blocked))}`,
