@@ -37,7 +37,8 @@ export async function refuseTokenless(
   topology: Topology,
   container: string | undefined,
 ): Promise<void> {
-  if (await isTokenless(connection, topology, { container }))
+  // A failed read must not replace the token's own error, which a restore can work around.
+  if (await isTokenless(connection, topology, { container }).catch(() => false))
     throw new RaftyardError(
       'secrets-needed',
       msg`the servers have no ACL tokens: they may have lost their data`,
