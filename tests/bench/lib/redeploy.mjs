@@ -26,6 +26,22 @@ const composeFile = (image) => `services:
     labels: { SERVICE_NAME: web, SERVICE_CHECK_HTTP: / }
 `;
 
+/** The check has the registrar's default times. The image may have no shell, and no HTTP client but Node's. */
+const stackFile = (image, third) => `version: "3.8"
+services:
+  web:
+    image: ${image}
+    command: [node, /app/shipping.cjs, serve]
+    volumes: ["${FOLDER}:/app:ro"]
+    healthcheck:
+      test: [CMD, node, -e, "require('http').get('http://127.0.0.1:8080', () => process.exit(0))"]
+      interval: 5s
+      timeout: 5s
+    deploy: { mode: global, endpoint_mode: dnsrr, placement: { constraints: ["node.hostname != ${third.name}"] } }
+networks:
+  default: { name: calls, external: true }
+`;
+
 class Shipping {
   #version = 0;
   /** The milliseconds that `redeploy` took beyond its wait, the command and the application's start. */
@@ -91,21 +107,23 @@ class Shipping {
     await Promise.all(this.serving.map((host) => this.compose(host, 'docker compose down')));
     await openSwarmPorts(this.hosts);
     await joinSwarm(this.hosts);
-    // The same check as the registrar's default. The image may have no other HTTP client.
-    const check = `--health-cmd 'node -e "require(\\"net\\").connect(8080).on(\\"connect\\", () => process.exit(0))"' --health-interval 5s --health-timeout 5s`;
+    const deploy = 'docker stack deploy --resolve-image never -c - ship';
     await this.on(
       this.third,
-      `docker network create -d overlay --attachable calls && docker service create -q --no-resolve-image --name web --mode global ` +
-        `--constraint 'node.hostname!=${this.third.name}' --network calls --endpoint-mode dnsrr ${check} ` +
-        `--mount type=bind,src=${FOLDER},dst=/app ${this.image} node /app/shipping.cjs serve`,
+      `docker network create -d overlay --attachable calls && ${deploy}`,
+      stackFile(this.image, this.third),
+    );
+    await waitFor(
+      'the tasks run',
+      180_000,
+      async () => (await this.on(this.third, "docker service ls --format '{{.Replicas}}'")).startsWith('2/2'),
+      1000,
     );
   }
 
   swarmUpdate() {
-    return this.on(
-      this.third,
-      `docker service update -q --no-resolve-image --env-add VERSION=${this.#version} web`,
-    );
+    const update = `docker service update -q --no-resolve-image --env-add VERSION=${this.#version} ship_web`;
+    return this.on(this.third, `timeout 300 ${update}`);
   }
 
   /** Ships the next version, and returns the counts of the clients on each calling host. */
@@ -152,7 +170,7 @@ export async function redeployPart(hosts, consul, rounds) {
     ];
     const compose = await measure('Compose alone', () => shipping.composeAlone());
     await shipping.startSwarm();
-    const swarm = await measure('Swarm', () => shipping.swarmUpdate(), 'web', '--network calls');
+    const swarm = await measure('Swarm', () => shipping.swarmUpdate(), 'ship_web', '--network calls');
     const counts = own.flatMap((one) => one.counts);
     const cells = [...own, compose, swarm].map(
       (one) => `${one.title} ${perRelease(one.counts, 'fresh')} / ${perRelease(one.counts, 'kept')}`,
