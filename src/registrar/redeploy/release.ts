@@ -6,6 +6,7 @@ import { namesOf } from '../../shared/capabilities/registrar/labels/names.js';
 import { healthCheckId } from '../../shared/capabilities/registrar/labels/ownership.js';
 import { containerName } from '../../shared/capabilities/registrar/labels/ports.js';
 import type { InspectedContainer, MappingOptions } from '../../shared/capabilities/registrar/labels/types.js';
+import type { AgentCheck } from '../agent.js';
 import type { ContainerView } from '../containers.js';
 import { checksAt, type Instance, isInstance, isPassing, isSameName } from './instances.js';
 import type { Survey } from './survey.js';
@@ -26,6 +27,12 @@ export interface Pending {
 
 type Local = Pick<Survey, 'name' | 'instances' | 'agent' | 'here'>;
 
+/** By default, an HTTP check stores only the last character of the body. */
+const outputOf = ({ Output = '' }: AgentCheck): string =>
+  Output.replace(/ Output: .?$/su, '')
+    .trim()
+    .slice(0, MAX_OUTPUT);
+
 function whyNotPassing({ agent, here }: Local, instance: Instance): string | undefined {
   const { service, container } = instance;
   const subject = `${service.Name} in the container ${container.name}`;
@@ -37,7 +44,7 @@ function whyNotPassing({ agent, here }: Local, instance: Instance): string | und
   if (failing?.CheckID === healthCheckId(service.ID))
     return `${subject} has not passed its HEALTHCHECK. See: docker inspect -f '{{json .State.Health}}' ${container.name}`;
   if (failing !== undefined)
-    return `${subject} does not pass its check: ${failing.Output?.trim().slice(0, MAX_OUTPUT) || 'it has no result yet.'}`;
+    return `${subject} does not pass its check: ${outputOf(failing) || 'it has no result yet.'}`;
   // The node's own checks, such as its maintenance, say nothing about the release.
   const isListed = here.some(
     ({ Service, Checks }) =>
@@ -109,4 +116,19 @@ export function pendingIn(release: Release): Pending[] {
     ...surveys.flatMap((survey) => survey.instances.flatMap((one) => whyNotPassing(survey, one) ?? [])),
   ];
   return [...exits, ...texts.map((text) => ({ text }))];
+}
+
+/** Returns why a name in a list was wrong: this host does not have it, and the command has replaced a service that was not named. */
+export function mistakenName(
+  before: readonly Instance[],
+  { surveys, instances }: { readonly surveys: readonly Local[]; readonly instances: readonly Instance[] },
+): string | undefined {
+  const absent = surveys.find((one) => one.instances.length === 0);
+  const replaced = before.find(
+    ({ key, service }) =>
+      !surveys.some(({ name }) => isSameName(name, service.Name)) &&
+      !instances.some((one) => one.key === key),
+  );
+  if (absent === undefined || replaced === undefined) return undefined;
+  return `This host has no instance of ${absent.name}, but the command has replaced ${replaced.service.Name}, which was not named.`;
 }

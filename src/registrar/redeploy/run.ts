@@ -1,5 +1,6 @@
 /** The stages of a redeploy: take the turn, withdraw, let the command run, and verify what it has left. */
 import type { Duplex } from 'node:stream';
+import { isClaimId } from '../../shared/values/claims.js';
 import { messageOf } from '../http.js';
 import { Caller } from './caller.js';
 import { StartedContainers } from './exits.js';
@@ -8,7 +9,7 @@ import type { Host } from './host.js';
 import { isInstance } from './instances.js';
 import { BEAT_MS, claimsIn } from './queue.js';
 import { Failure, Reader } from './reader.js';
-import { pendingIn } from './release.js';
+import { mistakenName, pendingIn } from './release.js';
 import { parseRequest, type Request, UsageError } from './request.js';
 import { healthyElsewhere, isHidden, tagsOnlyHere } from './survey.js';
 import { awaitTurn, namesIn, type Run, SYNC_MS, type Turn } from './turn.js';
@@ -23,6 +24,10 @@ const seconds = (ms: number): string => `${ms / 1000} s`;
 function warnOfGaps({ caller, hold }: Run, { reading, protect, last }: Turn): void {
   if (last.length > 0)
     caller.warn(`No other host has a healthy instance of ${namesIn(last)}, so its requests will fail.`);
+  const provided = [...new Set(reading.instances.map(({ service }) => service.Name))].join(', ');
+  for (const { name, instances, visible } of reading.surveys)
+    if (provided !== '' && instances.length === 0 && visible.every(({ Service }) => isClaimId(Service.ID)))
+      caller.warn(`No host has ${name} yet. If that name is a mistake, nothing protects ${provided}.`);
   for (const survey of protect)
     for (const tag of tagsOnlyHere(survey))
       caller.warn(`${tag}.${survey.name} will not answer meanwhile: no other healthy instance has that tag.`);
@@ -82,8 +87,9 @@ async function verify(run: Run, { reading }: Turn, started: StartedContainers): 
   const expected = reading.surveys.flatMap(({ name, instances }) => (instances.length > 0 ? name : []));
   const deadline = performance.now() + request.timeoutMs;
   const upSince = new Map<string, number>();
-  caller.say(`Waiting for ${request.services.join(', ')} to pass.`);
-  const surveys = await reader.until(caller.signal, request.timeoutMs, ({ surveys, view }) => {
+  caller.say(`Waiting up to ${seconds(request.timeoutMs)} for ${request.services.join(', ')} to pass.`);
+  const after = await reader.until(caller.signal, request.timeoutMs, (current) => {
+    const { surveys, view } = current;
     const now = performance.now();
     const pending = pendingIn({ surveys, expected, ended: started.ended, view, options: host.settings() });
     const unchecked = surveys.flatMap(({ instances }) =>
@@ -101,7 +107,7 @@ async function verify(run: Run, { reading }: Turn, started: StartedContainers): 
       (id) =>
         started.has(id) || surveys.some(({ instances }) => instances.some((one) => one.container.id === id)),
     );
-    if (pending.length + watched.length === 0 && !isChanging) return surveys;
+    if (pending.length + watched.length === 0 && !isChanging) return current;
     const texts = pending.map(({ text }) => text);
     if (pending.some(({ isFinal }) => isFinal)) throw new Failure(...texts);
     if (now < deadline + (unchecked.length > 0 ? request.waitMs : 0)) return undefined;
@@ -111,6 +117,9 @@ async function verify(run: Run, { reading }: Turn, started: StartedContainers): 
       `The timeout of ${seconds(request.timeoutMs)} has ended.`,
     );
   });
+  const mistake = mistakenName(reading.instances, after);
+  if (mistake !== undefined) throw new Failure(mistake);
+  const { surveys } = after;
   const present = surveys.filter(({ instances }) => instances.length > 0);
   for (const survey of surveys)
     if (!present.includes(survey)) caller.warn(`This host has no instance of ${survey.name}.`);

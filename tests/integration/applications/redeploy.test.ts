@@ -243,6 +243,12 @@ more.it('warns of an instance without a check, and of a tag that only this host 
   expect([second.code, second.text]).toEqual([0, expect.stringContaining('primary.api will not answer')]);
 });
 
+more.it('does not succeed with a mistyped name in its list', async () => {
+  const { code, text } = await redeploy('docker03', 'web,aip ship api 8091 two');
+  expect([code, text]).toEqual([1, expect.stringMatching(/No host has aip yet.*has replaced api/s)]);
+  await eventually(() => listed('api?passing')).toContain('node3:api:80');
+});
+
 more.it('serves overlapping lists of services in any order', async () => {
   const runs = await Promise.all([
     redeploy('docker01', 'web true'),

@@ -7,7 +7,7 @@ import { Caller, LEASE_MS } from '../../../src/registrar/redeploy/caller.js';
 import { Hold } from '../../../src/registrar/redeploy/hold.js';
 import { type Instance, instancesOf, isUndecided } from '../../../src/registrar/redeploy/instances.js';
 import { type Claim, claimsIn, Queue } from '../../../src/registrar/redeploy/queue.js';
-import { pendingIn, type Release } from '../../../src/registrar/redeploy/release.js';
+import { mistakenName, pendingIn, type Release } from '../../../src/registrar/redeploy/release.js';
 import { parseRequest, UsageError } from '../../../src/registrar/redeploy/request.js';
 import {
   healthyElsewhere,
@@ -291,6 +291,22 @@ describe('a release', () => {
   ])('waits with "%s"', (text, change) =>
     expect(pending(change)).toEqual([{ text: expect.stringContaining(text) }]),
   );
+
+  it('shows no remains of a body that the check does not store', () => {
+    const surveys = [survey(fresh, 'critical', [], 'HTTP GET http://10.0.0.1/: 404 Not Found Output: \n')];
+    expect(pending({ surveys })[0]?.text).toMatch(/404 Not Found$/);
+  });
+
+  it('fails if a named service is absent, and the command has replaced one that was not named', () => {
+    const cart = (startedAt: string) => defined(web({ startedAt, labels: { SERVICE_NAME: 'cart' } }, 'cart'));
+    const judged = (startedAt: string, ...more: Survey[]) =>
+      mistakenName([OLD, ...cart('before')], {
+        surveys: [survey(fresh, 'passing'), ...more],
+        instances: [...fresh, ...cart(startedAt)],
+      });
+    expect(judged('after', api)).toContain('no instance of api, but the command has replaced cart');
+    expect([judged('before', api), judged('after')]).toEqual([undefined, undefined]);
+  });
 
   it('fails at once for a replica that has crashed, unless Docker restarts it', () => {
     const replica = web({}, 'second');

@@ -52,7 +52,7 @@ while (($#)); do
   esac
   shift
 done
-(($#)) || { usage >&2 && exit 2; }
+(($#)) || { warn 'Name the services, and then the command.' && usage >&2 && exit 2; }
 type -P -- "$1" >/dev/null || { warn "$1 is not a program. Name the services first, and then the command." && exit 2; }
 
 coproc raftyard_pipes { relay; }
@@ -79,6 +79,6 @@ if [ -n "$raftyard_ran" ]; then
   warn 'The command has run, but the connection to the registrar ended meanwhile, so the result is unknown. "raftyard status FILE" shows it.'
 else
   warn "The registrar ($raftyard_container) cannot be reached, so the command was not run."
-  warn 'You need access to Docker. If the registrar does not run, "raftyard apply FILE" starts it.'
+  warn 'Check that you may use Docker. If the registrar is stopped, "raftyard apply FILE" starts it; until then, the command can only run by itself.'
 fi
 exit 1
