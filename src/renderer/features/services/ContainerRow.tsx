@@ -62,7 +62,9 @@ export function ContainerRow({ container, host, node, datacenter, liveState }: C
     return serviceAddress({ name: service.name, datacenter, instances }, liveState);
   };
   const isOwn = (one: JudgedInstance): boolean =>
-    one.node === node && (one.container === name || services.some(({ id }) => id === one.id));
+    one.node === node &&
+    one.standing !== 'redeploying' &&
+    (one.container === name || services.some(({ id }) => id === one.id));
   const verdicts = (liveState.verdicts ?? []).filter(
     (one) => one.datacenter === datacenter && !one.muted && one.troubled.some(isOwn),
   );
