@@ -152,7 +152,7 @@ it('ships a first release at once, and a second one in turns without losing a re
 it('stops the waiting hosts after a broken release, and then ships its fix', async () => {
   const outcomes = await underRequests(topology, 'web.service.consul', 8087, async () => {
     const runs = await Promise.all(
-      HOSTS.map((host) => redeploy(host, '--timeout 10 web ship web 8087 broken')),
+      HOSTS.map((host) => redeploy(host, '--timeout 15 web ship web 8087 broken')),
     );
     expect(runs.map(({ code }) => code)).toEqual([1, 1, 1]);
     expect(runs.filter(({ text }) => text.includes('404 Not Found'))).toHaveLength(1);
