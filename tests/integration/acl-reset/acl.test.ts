@@ -194,16 +194,19 @@ describe('a cluster without ACLs', () => {
     expect(summary.result).toBe('done');
     // The harder case: the first server, which is asked first, is not the leader, and so knows no token for a while.
     const [{ name = '' } = {}] = topology.hosts;
-    await rootScript(plain, name, 'docker stop "$(docker ps -q)"');
-    await until('an election without it', 60_000, async () => {
-      const { datacenters } = await statusOf(plain);
-      return datacenters.some(({ leader }) => leader === 'node2' || leader === 'node3');
-    });
-    await rootScript(plain, name, 'docker start "$(docker ps -aq)"');
-    await until('another one leads', 60_000, async () => {
-      const { datacenters, problems } = await statusOf(plain);
-      return problems.length === 0 && datacenters[0]?.leader !== 'node1';
-    });
+    const leader = async () => (await statusOf(plain)).datacenters[0]?.leader;
+    // A server that returns can cause an election, and win it.
+    do {
+      await rootScript(plain, name, 'docker stop "$(docker ps -q)"');
+      await until('an election without it', 60_000, async () =>
+        ['node2', 'node3'].includes((await leader()) ?? ''),
+      );
+      await rootScript(plain, name, 'docker start "$(docker ps -aq)"');
+      await until('it is back', 60_000, async () => {
+        expect((await statusOf(plain)).problems).toEqual([]);
+        return true;
+      });
+    } while ((await leader()) === 'node1');
     secrets = await secretsFor(topology, store);
   }, 240_000);
   const store = memoryStore();
