@@ -10,7 +10,7 @@ const features = (...names) => names.map((name) => `src/main/features/${name}/`)
 
 const DOCTOR = [...features('doctor'), 'src/shared/doctor/'];
 const DISCOVERY = [
-  ...['dns', 'registrar', 'container-api', 'applications'].flatMap(capability),
+  ...['dns', 'registrar', 'port-guard', 'applications'].flatMap(capability),
   ...features('init', 'lookup', 'status'),
   ...DOCTOR,
   'src/registrar/',

@@ -4,7 +4,7 @@ import type { CapabilityName, Parts } from '../../shared/capabilities/contract/i
 import { combined, hooks } from '../../shared/capabilities/contract/index.js';
 import type { StepKind } from '../../shared/plan/types.js';
 import { applicationsMain } from '../capabilities/applications/index.js';
-import { containerApiMain } from '../capabilities/container-api/index.js';
+import { portGuardMain } from '../capabilities/port-guard/index.js';
 import type { MainPart } from '../capabilities/contract.js';
 import { dnsMain } from '../capabilities/dns/index.js';
 import { registrarMain } from '../capabilities/registrar/index.js';
@@ -12,7 +12,7 @@ import { scheduledSnapshotsMain } from '../capabilities/scheduled-snapshots/inde
 import type { StepHandlers } from './apply/context.js';
 
 const PARTS = {
-  'container-api': containerApiMain,
+  'port-guard': portGuardMain,
   dns: dnsMain,
   'scheduled-snapshots': scheduledSnapshotsMain,
   registrar: registrarMain,

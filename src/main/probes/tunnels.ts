@@ -1,7 +1,7 @@
 /** Reads a host's tunnels: their ports, and whether this login or the members' traffic runs through them. */
 import type Docker from 'dockerode';
 import { cleanField } from '../../shared/clean.js';
-import type { Tunnel } from '../../shared/plan/capability-data/container-api.js';
+import type { Tunnel } from '../../shared/plan/capability-data/port-guard.js';
 import type { ListenerFacts } from '../../shared/plan/facts.js';
 import { SEARCH_PATH } from '../../shared/shell/quote.js';
 import { insideOf, isIpAddress, isLinkLocal, isLoopback, sameAddress } from '../../shared/values/index.js';

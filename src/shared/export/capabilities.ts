@@ -1,7 +1,7 @@
 /** The capabilities in exports. No other file of this layer imports one. */
 
 import { applicationsExport } from '../capabilities/applications/export/index.js';
-import { containerApiExport } from '../capabilities/container-api/export/index.js';
+import { portGuardExport } from '../capabilities/port-guard/export/index.js';
 import type { ExportPart, SetupPart } from '../capabilities/contract/export.js';
 import type { Parts } from '../capabilities/contract/index.js';
 import { hooks } from '../capabilities/contract/index.js';
@@ -13,7 +13,7 @@ import type { ExportInput } from './nodes.js';
 import type { ExportedFile } from './types.js';
 
 export const EXPORT_PARTS: Parts<ExportPart> = {
-  'container-api': containerApiExport,
+  'port-guard': portGuardExport,
   dns: dnsExport,
   'scheduled-snapshots': scheduledSnapshotsExport,
   registrar: registrarExport,

@@ -1,7 +1,7 @@
 /** The capabilities in planning. No other file of this layer imports one. */
 
 import { applicationsPlan } from '../capabilities/applications/plan/index.js';
-import { containerApiPlan } from '../capabilities/container-api/plan/index.js';
+import { portGuardPlan } from '../capabilities/port-guard/plan/index.js';
 import type { Parts } from '../capabilities/contract/index.js';
 import type { PlanPart } from '../capabilities/contract/plan.js';
 import { dnsPlan } from '../capabilities/dns/plan/index.js';
@@ -9,7 +9,7 @@ import { registrarPlan } from '../capabilities/registrar/plan/index.js';
 import { scheduledSnapshotsPlan } from '../capabilities/scheduled-snapshots/plan/index.js';
 
 export const PLAN_PARTS: Parts<PlanPart> = {
-  'container-api': containerApiPlan,
+  'port-guard': portGuardPlan,
   dns: dnsPlan,
   'scheduled-snapshots': scheduledSnapshotsPlan,
   registrar: registrarPlan,

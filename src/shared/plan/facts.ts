@@ -14,7 +14,7 @@ import type { SecurePart } from '../topology/index.js';
 import type { AclFacts } from './acl-facts.js';
 import type { StoppedAgent } from './adopted/types.js';
 import type { ApplicationFacts } from './capability-data/applications.js';
-import type { ContainerApiFacts } from './capability-data/container-api.js';
+import type { ContainerApiFacts } from './capability-data/port-guard.js';
 import type { DnsFacts } from './capability-data/dns.js';
 import type { RegistrarFacts } from './capability-data/registrar.js';
 import type { FirewallKind, HostState, PastRun } from './host-state.js';

@@ -4,7 +4,7 @@ import type { ErrorCode } from '../errors.js';
 import type { AdoptionIssueCode } from './adopted/types.js';
 import type { EffectIssueCode } from './applications/codes.js';
 import type { ApplicationIssueCode } from './capability-data/applications.js';
-import type { ContainerApiIssueCode } from './capability-data/container-api.js';
+import type { PortGuardIssueCode } from './capability-data/port-guard.js';
 import type { RegistrarIssueCode } from './capability-data/registrar.js';
 import type { DockerInstallIssueCode } from './operation-data/install-docker.js';
 import type { RestartIssueCode } from './operation-data/restart.js';
@@ -15,7 +15,7 @@ import type { KeyringIssueCode } from './security/keyring-types.js';
 export type IssueCode =
   | ErrorCode
   | AdoptionIssueCode
-  | ContainerApiIssueCode
+  | PortGuardIssueCode
   | DockerInstallIssueCode
   | EffectIssueCode
   | RestartIssueCode

@@ -366,7 +366,7 @@ export const APPLY = {
   revokeFormerAccess,
   changeExposedKeys: afterExposedTokens(changeAgentKeys),
   repeatFailedChecks,
-  ...capability('container-api'),
+  ...capability('port-guard'),
   replaceCa,
   checkReplacement: phase(addExposureCheck),
   moveWorkdirs,

@@ -10,7 +10,7 @@ import type { Message } from '../text/message.js';
 import type { AdoptionAction } from './adopted/types.js';
 import type { BaselineAction } from './applications/baseline-types.js';
 import type { ApplicationAction } from './capability-data/applications.js';
-import type { ContainerApiAction } from './capability-data/container-api.js';
+import type { PortGuardAction } from './capability-data/port-guard.js';
 import type { EngineAction, ResolverAction } from './capability-data/dns.js';
 import type { RegistrarAction } from './capability-data/registrar.js';
 import type { AddressChange, AddressCheckAction } from './cluster/address-types.js';
@@ -28,7 +28,7 @@ export type Risk = 'none' | 'low' | 'medium' | 'high';
 export type StepAction =
   | AddressCheckAction
   | AdoptionAction
-  | ContainerApiAction
+  | PortGuardAction
   | DockerInstallAction
   | RestartAction
   | RestartMarksAction

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import type { ClusterSecrets } from '../../../src/main/engine/secrets/index.js';
 import { importCluster } from '../../../src/main/features/import/index.js';
-import { guardLayout } from '../../../src/shared/capabilities/container-api/desired/guard.js';
+import { guardLayout } from '../../../src/shared/capabilities/port-guard/desired/guard.js';
 import { changeCount } from '../../../src/shared/plan/index.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';

@@ -7,7 +7,7 @@ import { preparePracticeHosts } from '../../../src/main/range/capability-images.
 import {
   guardLayout,
   removalCommands,
-} from '../../../src/shared/capabilities/container-api/desired/guard.js';
+} from '../../../src/shared/capabilities/port-guard/desired/guard.js';
 import { WRITE_TOKEN } from '../../../src/shared/desired/index.js';
 import { english } from '../../../src/shared/text/index.js';
 import { readTopology } from '../../../src/shared/topology/index.js';

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import { guardLayout } from '../../../src/shared/capabilities/container-api/desired/guard.js';
+import { guardLayout } from '../../../src/shared/capabilities/port-guard/desired/guard.js';
 import type { PlanIssue } from '../../../src/shared/plan/types.js';
 import type { Rendered } from '../../../src/shared/text/index.js';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';

@@ -1,5 +1,5 @@
 /** The steps that a later version may plan on the cluster of a release: they update our programs, and restart no agent or Docker. */
-import { guardLayout } from '../../../src/shared/capabilities/container-api/desired/guard.js';
+import { guardLayout } from '../../../src/shared/capabilities/port-guard/desired/guard.js';
 import { drainUnit, registrarPaths } from '../../../src/shared/capabilities/registrar/desired/paths.js';
 import { snapshotPaths } from '../../../src/shared/desired/index.js';
 import type { Step } from '../../../src/shared/plan/types.js';

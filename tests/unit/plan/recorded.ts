@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { guardFilesOf } from '../../../src/shared/capabilities/container-api/export/files.js';
+import { guardFilesOf } from '../../../src/shared/capabilities/port-guard/export/files.js';
 import { FORMER_REGISTRAR_IMAGES } from '../../../src/shared/capabilities/registrar/desired/image.js';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';

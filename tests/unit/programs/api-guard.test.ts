@@ -1,7 +1,7 @@
 /** The decisions of the program that keeps other machines from the HTTP API. */
 import { readdirSync, rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { guardFiles, guardLayout } from '../../../src/shared/capabilities/container-api/desired/guard.js';
+import { guardFiles, guardLayout } from '../../../src/shared/capabilities/port-guard/desired/guard.js';
 import { POSIX_SHELLS, type Shell, StubbedHost } from './stubbed-host.js';
 
 const LAYOUT = guardLayout('0a1b2c3d-0000-4000-8000-000000000000', '/opt/consul');

@@ -1,13 +1,13 @@
 /** The decisions of the guard's program about private ports, and what the probe reads from its rules. */
 import { describe, expect, it } from 'vitest';
-import { PRIVATE_SCRIPT } from '../../../src/main/capabilities/container-api/private-facts.js';
+import { PRIVATE_SCRIPT } from '../../../src/main/capabilities/port-guard/private-facts.js';
 import { LINES_FUNCTION } from '../../../src/main/host/script-sections.js';
 import { parsePrivatePorts } from '../../../src/main/probes/private-ports.js';
 import {
   guardFiles,
   guardFunctions,
   guardLayout,
-} from '../../../src/shared/capabilities/container-api/desired/guard.js';
+} from '../../../src/shared/capabilities/port-guard/desired/guard.js';
 import type { PrivateRules } from '../../../src/shared/desired/types.js';
 import { POSIX_SHELLS, type Shell, StubbedHost } from './stubbed-host.js';
 

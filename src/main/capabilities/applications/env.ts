@@ -3,7 +3,7 @@
 import { applicationToken } from '../../../shared/capabilities/applications/desired/acl.js';
 import { agentAddress, envPath, envTemplate } from '../../../shared/capabilities/applications/desired/env.js';
 import type { ApplicationEnv } from '../../../shared/capabilities/applications/desired/results.js';
-import { containerEndpoint } from '../../../shared/capabilities/container-api/desired/endpoint.js';
+import { containerEndpoint } from '../../../shared/capabilities/port-guard/desired/api-endpoint.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { Facts, ReachableFacts } from '../../../shared/plan/facts.js';
 import { tokensSeen } from '../../../shared/plan/security/seen.js';

@@ -5,7 +5,7 @@ import {
   presetApplication,
   snippetsOf,
 } from '../../../shared/capabilities/applications/desired/presets.js';
-import { servesContainers } from '../../../shared/capabilities/container-api/desired/endpoint.js';
+import { servesContainers } from '../../../shared/capabilities/port-guard/desired/api-endpoint.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Draft, Topology } from '../../../shared/topology/index.js';
 import { runCommand } from '../../commands/commands.js';

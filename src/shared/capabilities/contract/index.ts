@@ -5,7 +5,7 @@
 
 /** Core calls the capabilities in this order. It determines the order of steps, and therefore plan IDs: add new names at the end. */
 export const CAPABILITY_NAMES = [
-  'container-api',
+  'port-guard',
   'dns',
   'scheduled-snapshots',
   'registrar',

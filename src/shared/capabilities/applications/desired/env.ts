@@ -6,7 +6,7 @@ import { hostOf } from '../../../topology/create.js';
 import { httpApiOf } from '../../../topology/listen.js';
 import type { Topology } from '../../../topology/types.js';
 import { bracketed, endpoint, parseEndpoint } from '../../../values/index.js';
-import { type BridgeOnHost, containerEndpoint } from '../../container-api/desired/endpoint.js';
+import { type BridgeOnHost, containerEndpoint } from '../../port-guard/desired/api-endpoint.js';
 import { applicationToken } from './acl.js';
 
 /** Returns the directory of the env files on a host. */

@@ -3,7 +3,7 @@ import { API_PORT } from '../../../consul/index.js';
 import type { Application } from '../../../topology/applications.js';
 import type { Topology } from '../../../topology/types.js';
 import { endpoint } from '../../../values/index.js';
-import { servesContainers } from '../../container-api/desired/endpoint.js';
+import { servesContainers } from '../../port-guard/desired/api-endpoint.js';
 import { envPath } from './env.js';
 
 export const PRESETS = ['spring', 'traefik', 'prometheus', 'patroni', 'vault', 'nomad', 'generic'] as const;

@@ -12,7 +12,7 @@ import { makeParent, shownWrite } from '../../../shell/write-file.js';
 import { type Message, msg, suggest } from '../../../text/index.js';
 import { type AclRule, formatRule, parseRules } from '../../../topology/acl-rules.js';
 import type { Application } from '../../../topology/applications.js';
-import { servesContainers } from '../../container-api/desired/endpoint.js';
+import { servesContainers } from '../../port-guard/desired/api-endpoint.js';
 import {
   applicationPolicy,
   applicationRules,

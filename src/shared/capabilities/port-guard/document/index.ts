@@ -44,7 +44,7 @@ function checkPrivatePorts(value: unknown, { hosts }: Draft, report: Report): vo
   }
 }
 
-export const containerApiDocument: DocumentPart = {
+export const portGuardDocument: DocumentPart = {
   check(value, draft, report) {
     checkContainerApi(draft, report);
     checkPrivatePorts(value, draft, report);

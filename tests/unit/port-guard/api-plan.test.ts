@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { containerEndpoint } from '../../../src/shared/capabilities/container-api/desired/endpoint.js';
-import { guardFiles, guardLayout } from '../../../src/shared/capabilities/container-api/desired/guard.js';
+import { containerEndpoint } from '../../../src/shared/capabilities/port-guard/desired/api-endpoint.js';
+import { guardFiles, guardLayout } from '../../../src/shared/capabilities/port-guard/desired/guard.js';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
-import type { ContainerApiFacts } from '../../../src/shared/plan/capability-data/container-api.js';
+import type { ContainerApiFacts } from '../../../src/shared/plan/capability-data/port-guard.js';
 import { discoveredSettings } from '../../../src/shared/plan/discovered.js';
 import { driftOf } from '../../../src/shared/plan/drift.js';
 import type { FirewallFacts, ReachableFacts } from '../../../src/shared/plan/facts.js';

@@ -4,7 +4,7 @@ import {
   guardFunctions,
   guardLayout,
   guardPaths,
-} from '../../../shared/capabilities/container-api/desired/guard.js';
+} from '../../../shared/capabilities/port-guard/desired/guard.js';
 import { DEFAULT_BRIDGE } from '../../../shared/desired/index.js';
 import { BUS_FUNCTIONS } from '../../../shared/shell/firewalld-bus.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';

@@ -3,7 +3,7 @@
 import type { GuardSettings, PrivateRules } from '../../../desired/types.js';
 import { groupBy } from '../../../group-by.js';
 import type { Lane, PlanBuilder } from '../../../plan/builder.js';
-import type { TrialAction } from '../../../plan/capability-data/container-api.js';
+import type { TrialAction } from '../../../plan/capability-data/port-guard.js';
 import { type Draft, nodeWorkOf } from '../../../plan/draft.js';
 import type { NodeWork } from '../../../plan/host/work.js';
 import { isSampled, samplesOf } from '../../../plan/scale.js';

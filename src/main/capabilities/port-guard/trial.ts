@@ -2,11 +2,11 @@
 
 import { randomBytes } from 'node:crypto';
 import PQueue from 'p-queue';
-import { guardFunctions } from '../../../shared/capabilities/container-api/desired/guard.js';
-import { notAdmitted } from '../../../shared/capabilities/container-api/plan/private-rules.js';
+import { guardFunctions } from '../../../shared/capabilities/port-guard/desired/guard.js';
+import { notAdmitted } from '../../../shared/capabilities/port-guard/plan/private-rules.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { groupBy } from '../../../shared/group-by.js';
-import type { TrialAction } from '../../../shared/plan/capability-data/container-api.js';
+import type { TrialAction } from '../../../shared/plan/capability-data/port-guard.js';
 import { hostsAtOnce } from '../../../shared/plan/scale.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { firstOf, type Message, msg } from '../../../shared/text/index.js';

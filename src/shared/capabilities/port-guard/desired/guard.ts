@@ -17,7 +17,7 @@ import GUARD from './guard.sh?raw';
 import HOLD from './guard-hold.sh?raw';
 import ORDER from './guard-order.sh?raw';
 import PRIVATE from './guard-private.sh?raw';
-import RULES from './guard-rules.sh?raw';
+import RULES from './guard-api.sh?raw';
 
 export const GUARD_SCRIPT = 'consul-api-guard.sh';
 

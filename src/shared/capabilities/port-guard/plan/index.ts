@@ -3,10 +3,10 @@
 import { CONSUL_ENTRY } from '../../../topology/private-ports.js';
 import type { Topology } from '../../../topology/types.js';
 import type { PlanPart } from '../../contract/plan.js';
-import { containerApiIssues } from './issues.js';
+import { containerApiIssues } from './api-issues.js';
 import { admitAddresses, removeGuard } from './leaving.js';
 import { containerApiRules, guardNeed } from './need.js';
-import { finishContainerApi } from './phase.js';
+import { finishPortGuard } from './phase.js';
 import { privatePortIssues } from './private-issues.js';
 import { installedOn } from './private-rules.js';
 import { addGuard } from './steps.js';
@@ -14,7 +14,7 @@ import { addGuard } from './steps.js';
 const withConsulPrivate = (topology: Topology, isPrivate: boolean): Topology =>
   isPrivate ? { ...topology, privatePorts: [CONSUL_ENTRY] } : topology;
 
-export const containerApiPlan: PlanPart = {
+export const portGuardPlan: PlanPart = {
   discover: (_topology, { containerApi }) =>
     containerApi?.bridge === undefined ? {} : { bridge: containerApi.bridge.interface },
   hostChecks: null,
@@ -33,7 +33,7 @@ export const containerApiPlan: PlanPart = {
   },
   admitAddresses,
   beforeAgents: null,
-  phase: (builder, draft, tokens) => finishContainerApi(builder, draft, tokens !== null),
+  phase: (builder, draft, tokens) => finishPortGuard(builder, draft, tokens !== null),
   purposes: null,
   overlappingTokens: null,
   beforeNodeLeaves: null,

@@ -1,7 +1,7 @@
 /** Keeps `privatePorts` from closing a tunnel that the SSH logins or the members need. Pure. */
 
 import { oncePer } from '../../../memo.js';
-import type { Tunnel } from '../../../plan/capability-data/container-api.js';
+import type { Tunnel } from '../../../plan/capability-data/port-guard.js';
 import type { Facts, ReachableFacts } from '../../../plan/facts.js';
 import type { PlanIssue } from '../../../plan/types.js';
 import { type Message, msg } from '../../../text/index.js';

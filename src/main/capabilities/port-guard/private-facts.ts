@@ -1,9 +1,9 @@
 /** Reads the private ports that a host has, and what uses them. */
 
 import type Docker from 'dockerode';
-import { PRIVATE_LISTS } from '../../../shared/capabilities/container-api/desired/guard.js';
+import { PRIVATE_LISTS } from '../../../shared/capabilities/port-guard/desired/guard.js';
 import { cleanField } from '../../../shared/clean.js';
-import type { PrivatePortFacts } from '../../../shared/plan/capability-data/container-api.js';
+import type { PrivatePortFacts } from '../../../shared/plan/capability-data/port-guard.js';
 import { GATEWAY_BRIDGE } from '../../../shared/shell/bridge-rules.js';
 import { allNodes, wanAddress } from '../../../shared/topology/create.js';
 import { defined } from '../../../shared/values/defined.js';

@@ -1,11 +1,11 @@
 /** Private ports in documents, plans and exports. */
 import { describe, expect, it } from 'vitest';
-import { guardFiles, guardLayout } from '../../../src/shared/capabilities/container-api/desired/guard.js';
+import { guardFiles, guardLayout } from '../../../src/shared/capabilities/port-guard/desired/guard.js';
 import type { PrivateRules } from '../../../src/shared/desired/types.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import { exportTopology } from '../../../src/shared/export/index.js';
 import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
-import type { PrivatePortFacts, Tunnel } from '../../../src/shared/plan/capability-data/container-api.js';
+import type { PrivatePortFacts, Tunnel } from '../../../src/shared/plan/capability-data/port-guard.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';

@@ -1,9 +1,9 @@
 /** Step handlers of the guard. */
 
-import { guardFunctions } from '../../../shared/capabilities/container-api/desired/guard.js';
+import { guardFunctions } from '../../../shared/capabilities/port-guard/desired/guard.js';
 import { DEFAULT_BRIDGE } from '../../../shared/desired/index.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
-import type { CheckAction, GuardAction } from '../../../shared/plan/capability-data/container-api.js';
+import type { CheckAction, GuardAction } from '../../../shared/plan/capability-data/port-guard.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import { endpoint } from '../../../shared/values/index.js';

@@ -13,7 +13,7 @@ import { english, firstOf } from '../../../text/index.js';
 import { movedApi } from '../../../topology/listen.js';
 import type { Topology } from '../../../topology/types.js';
 import type { SetupPart } from '../../contract/export.js';
-import { bridgeRules } from '../desired/firewall.js';
+import { bridgeRules } from '../desired/api-firewall.js';
 import { guardFiles, guardLayout, removalCommands, WATCH_SECONDS } from '../desired/guard.js';
 
 /** Returns the guard's script and service with their paths on the host; none if the document needs no guard. */

@@ -12,7 +12,7 @@ function httpListeners({ topology, host, found }: Placement): AgentListeners {
     : { ...none, settings: { addresses: { http } } };
 }
 
-export const containerApiDesired: DesiredPart = {
+export const portGuardDesired: DesiredPart = {
   onNode(placement) {
     const { topology, host, found } = placement;
     return {

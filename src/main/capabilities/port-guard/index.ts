@@ -1,13 +1,13 @@
 /** The container API and the private ports in preflight, apply, status and restore. */
 
-import { guardPaths } from '../../../shared/capabilities/container-api/desired/guard.js';
+import { guardPaths } from '../../../shared/capabilities/port-guard/desired/guard.js';
 import { fileAt } from '../../../shared/plan/host/files.js';
 import type { MainPart } from '../contract.js';
 import { containerApiFacts } from './preflight.js';
 import { checkApiAnswer, setApiGuard } from './steps.js';
 import { tryPrivatePorts } from './trial.js';
 
-export const containerApiMain = {
+export const portGuardMain = {
   inspectedFiles: guardPaths,
   preflightScript: null,
   hostFacts: containerApiFacts,

@@ -12,7 +12,7 @@ import {
   unguardedPorts,
 } from './files.js';
 
-export const containerApiExport: ExportPart = {
+export const portGuardExport: ExportPart = {
   omissions: (topology) =>
     unguardedPorts(topology).map((text) => ({
       what: msg`the protection of an API on another port`,

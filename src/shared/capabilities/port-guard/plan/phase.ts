@@ -12,7 +12,7 @@ import { addApiCheck, addGuardRemoval } from './steps.js';
  * Checks the API of agents that start or get a guard, and gives each host the guard that the document asks for.
  * @param isLed every datacenter has a leader, or is new
  */
-export function finishContainerApi(builder: PlanBuilder, draft: Draft, isLed: boolean): void {
+export function finishPortGuard(builder: PlanBuilder, draft: Draft, isLed: boolean): void {
   const settled = builder.before('closing');
   const changed = new Set(
     draft.steps.flatMap((step) =>

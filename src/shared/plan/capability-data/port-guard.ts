@@ -89,9 +89,9 @@ export type TrialAction = {
   }[];
 };
 
-export type ContainerApiAction = GuardAction | CheckAction | TrialAction;
+export type PortGuardAction = GuardAction | CheckAction | TrialAction;
 
-export type ContainerApiIssueCode =
+export type PortGuardIssueCode =
   | 'api-adopted'
   | 'api-before-acls'
   | 'api-firewall-left'

@@ -3,11 +3,11 @@
 import { DEFAULT_BRIDGE } from '../../../desired/discovered.js';
 import type { DesiredFile, GuardSettings } from '../../../desired/types.js';
 import { sha256Hex } from '../../../digest.js';
-import type { GuardNeed } from '../../../plan/capability-data/container-api.js';
+import type { GuardNeed } from '../../../plan/capability-data/port-guard.js';
 import { digestAt } from '../../../plan/host/files.js';
 import { isOpenable } from '../../../shell/firewall.js';
 import type { OnHost, PlannedHost } from '../../contract/plan.js';
-import { bridgeRules, firewalldRule } from '../desired/firewall.js';
+import { bridgeRules, firewalldRule } from '../desired/api-firewall.js';
 import { guardFiles, guardLayout, guardPaths } from '../desired/guard.js';
 import { firstRules, installedOn, lastRules } from './private-rules.js';
 import { stateOfGuard } from './wording.js';
