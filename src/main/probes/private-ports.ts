@@ -2,6 +2,7 @@
 
 import { groupBy } from '../../shared/group-by.js';
 import type { RulesInForce } from '../../shared/probes/reach.js';
+import type { Opening } from '../../shared/topology/private-ports.js';
 import { withoutHostPrefix } from '../../shared/values/index.js';
 import type { Sections } from '../host/script-sections.js';
 
@@ -21,7 +22,26 @@ const matches = (lines: readonly string[], pattern: RegExp): string[] => [
   ...new Set(lines.flatMap((line) => pattern.exec(line)?.[1] ?? [])),
 ];
 
+const entryOf = (port: string): string => port.replace(/^(\d+):\1$/, '$1').replace(':', '-');
+
 const isNamed = (name: string): boolean => name !== 'lo' && !/[*+]$/.test(name);
+
+/** Returns the parts that the rules of earlier releases lack. @param opening matches a source and its port */
+function additions(
+  lines: readonly string[],
+  opening: RegExp,
+  guardsGateway: boolean,
+): Pick<RulesInForce, 'openings' | 'guardsGateway'> {
+  const pairs = lines.flatMap((line) => {
+    const [, source, port] = opening.exec(line) ?? [];
+    return source === undefined || port === undefined ? [] : { source, port: entryOf(port) };
+  });
+  const openings: Opening[] = [...groupBy(pairs, ({ port }) => port)].map(([port, own]) => ({
+    port,
+    from: [...new Set(own.map(({ source }) => withoutHostPrefix(source)))],
+  }));
+  return { ...(openings.length > 0 && { openings }), ...(guardsGateway && { guardsGateway }) };
+}
 
 /** Returns the rules of one table; none if they lack the rule that drops. */
 function ofNft(lines: readonly string[]): RulesInForce[] {
@@ -33,6 +53,11 @@ function ofNft(lines: readonly string[]): RulesInForce[] {
       admitted: matches(lines, / saddr (\S+) accept/),
       bridges: bridges.filter(isNamed),
       closesRoutes: bridges.length > 0,
+      ...additions(
+        lines,
+        / saddr (\S+) tcp dport ([\d-]+) accept/,
+        lines.some((line) => / daddr \S+ jump relay /.test(line)),
+      ),
     },
   ];
 }
@@ -47,13 +72,18 @@ function ofIptables(lines: readonly string[], ofIpv6: readonly string[] | undefi
   const families = ofIpv6 === undefined ? [lines] : [lines, ofIpv6];
   if (!families.every(isComplete)) return [];
   const bridges = matches(lines, / -o (\S+) .* -j \S+_s$/);
+  const seesRouted = families.every((own) => own.some((line) => line.startsWith('-A FORWARD ')));
   return [
     {
-      ports: matches(lines, / -p tcp .*--dport ([\d:]+)/).map((entry) => entry.replace(':', '-')),
-      admitted: matches(families.flat(), / -s (\S+) /).map(withoutHostPrefix),
+      ports: matches(lines, / -p tcp .*--dport ([\d:]+) .*-j \S+_s$/).map(entryOf),
+      admitted: matches(families.flat(), /^-A \S+_s -s (\S+) /).map(withoutHostPrefix),
       bridges: bridges.filter(isNamed),
-      closesRoutes:
-        bridges.length > 0 && families.every((own) => own.some((line) => line.startsWith('-A FORWARD '))),
+      closesRoutes: bridges.length > 0 && seesRouted,
+      ...additions(
+        families.flat(),
+        /^-A \S+_p -s (\S+) -p tcp .*--dport ([\d:]+) /,
+        seesRouted && families.flat().some((line) => / -j \S+_r$/.test(line)),
+      ),
     },
   ];
 }

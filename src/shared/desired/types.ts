@@ -1,5 +1,6 @@
 /** Desired state of every host: the only source for plan and export. */
 
+import type { Opening, PrivateEntry } from '../topology/private-ports.js';
 import type { ConsulConfig } from '../topology/agent-config/values.js';
 import type { KeptSettings } from '../topology/kept-security.js';
 import type { HostRuntime } from '../topology/runtime.js';
@@ -235,11 +236,15 @@ export interface DesiredPrivatePorts {
   /** The interface of Docker's default bridge. */
   readonly bridge: string;
   /** As the document lists them. */
-  readonly entries: readonly string[];
+  readonly entries: readonly PrivateEntry[];
   /** The agent's ports; empty if they are not private. */
   readonly consul: readonly string[];
   /** The user's ports. */
   readonly ports: readonly string[];
+  /** Who else may connect to some of the user's ports; absent if nobody may. */
+  readonly openings?: readonly Opening[];
+  /** The entries of the document's networks, apart from single addresses that it gives to a member. */
+  readonly outsiders: readonly string[];
   /** The document's networks, and the advertise addresses outside them. All hosts share this list, and the next. */
   readonly admitted: readonly string[];
   /** The hosts that have a node. Their SSH address is absent if the document has networks. */
@@ -247,11 +252,13 @@ export interface DesiredPrivatePorts {
 }
 
 /** The rules of a host's private ports. */
-export interface PrivateRules extends Pick<DesiredPrivatePorts, 'consul' | 'ports'> {
+export interface PrivateRules extends Pick<DesiredPrivatePorts, 'consul' | 'ports' | 'openings'> {
   /** Addresses and networks. */
   readonly admitted: readonly string[];
   /** Docker's bridges that have a name of their own, apart from the default one. */
   readonly bridges: readonly string[];
+  /** On a host that masquerades: the addresses of the other members that are not admitted, but lead to their private ports too. */
+  readonly alsoAt?: readonly string[];
 }
 
 /** What a host's guard protects. */

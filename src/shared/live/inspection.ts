@@ -154,7 +154,14 @@ const agent = z.object({
 
 /** The rules of private ports, for each cluster that has some on a host. */
 export const privatePorts = list(
-  z.object({ ports: names, admitted: names, bridges: names, closesRoutes: flag }),
+  z.object({
+    ports: names,
+    admitted: names,
+    bridges: names,
+    closesRoutes: flag,
+    openings: list(z.object({ port: name, from: names }), 10_000).exactOptional(),
+    guardsGateway: flag.exactOptional(),
+  }),
   100,
 );
 

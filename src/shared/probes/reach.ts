@@ -2,6 +2,7 @@
 
 import { GATEWAY_BRIDGE, isGeneratedBridge } from '../shell/bridge-rules.js';
 import { firstOf, type Message, msg } from '../text/index.js';
+import type { Opening } from '../topology/private-ports.js';
 import {
   coversPort,
   insideOf,
@@ -20,6 +21,10 @@ export interface RulesInForce {
   readonly bridges: readonly string[];
   /** They also stop a neighbor that has a route to a container's own address. */
   readonly closesRoutes: boolean;
+  /** Who else may connect to some of the ports; absent if nobody may. */
+  readonly openings?: readonly Opening[];
+  /** They also stop what the host routes to the private ports of other members. Absent in the rules of earlier releases. */
+  readonly guardsGateway?: boolean;
 }
 
 /** From the narrowest to the widest. `firewall`: the host's firewall decides. `network`: any machine that reaches the host. */
@@ -88,13 +93,20 @@ export function reachOf(entrances: readonly Entrance[], host: HostExposure): Ser
   };
 }
 
+/** Returns the addresses and networks outside the cluster that the rules admit to a port. */
+export const openedTo = ({ openings = [] }: RulesInForce, port: number): string[] => [
+  ...new Set(openings.flatMap((one) => (coversPort([one.port], port) ? one.from : []))),
+];
+
+const admittedTo = (rules: RulesInForce, port: number): string[] => [...openedTo(rules, port), ...rules.admitted];
+
 /** Returns the rules that keep a port from a machine with these addresses; undefined if they admit one of them. */
 export const rulesAgainst = (
   all: readonly RulesInForce[] | undefined,
   port: number,
   addresses: readonly string[],
 ): RulesInForce | undefined =>
-  all?.find(({ ports, admitted }) => coversPort(ports, port) && !addresses.some(insideOf(admitted)));
+  all?.find((rules) => coversPort(rules.ports, port) && !addresses.some(insideOf(admittedTo(rules, port))));
 
-export const privatePortText = (host: string, port: number, { admitted }: RulesInForce): Message =>
-  msg`port ${String(port)} is private on ${host}, which admits only its own containers and ${firstOf(admitted)}`;
+export const privatePortText = (host: string, port: number, rules: RulesInForce): Message =>
+  msg`port ${String(port)} is private on ${host}, which admits only its own containers and ${firstOf(admittedTo(rules, port))}`;

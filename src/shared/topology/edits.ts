@@ -11,7 +11,7 @@ import { expandGroups } from './client-groups.js';
 import { type DocumentPath, type DocumentValue, edit, TopologyDocument } from './document.js';
 import { type Draft, type DraftDatacenter, type DraftNode, defaultContainer } from './draft.js';
 import { fields, isFields, list, writtenAt } from './lenient.js';
-import { writtenEntry } from './private-ports.js';
+import { writtenEntry, writtenPort } from './private-ports.js';
 import { SETTINGS } from './settings.js';
 import { readSource } from './source.js';
 import { joinValues, splitText } from './split-text.js';
@@ -413,7 +413,7 @@ function replaceHost(document: TopologyDocument, host: string, next: string | un
 /** Returns a document whose `privatePorts` also has these entries. */
 export const withPrivatePorts = (text: string, entries: readonly string[]): string =>
   edit(text, (document) => {
-    const written = list(document.get(['privatePorts'])).map(String);
+    const written = list(document.get(['privatePorts'])).map(writtenPort);
     const missing = entries.filter((one) => !written.includes(one) && !coversPort(written, Number(one)));
     const added = missing.map(writtenEntry);
     if (written.length === 0) document.set(['privatePorts'], added);

@@ -1,9 +1,20 @@
 /** The key `privatePorts`: the ports that only the cluster's hosts and their containers reach. */
 import { z } from 'zod';
 import { msg } from '../text/message.js';
-import { portRange } from '../values/index.js';
-import { list as listOf } from './lenient.js';
+import {
+  canonicalAddress,
+  canonicalNetwork,
+  ipFamily,
+  isNotOneHost,
+  overlapsPorts,
+  portRange,
+  withoutHostPrefix,
+} from '../values/index.js';
+import type { Problem, Rule } from './fields.js';
+import { fields, isFields, list as listOf } from './lenient.js';
 import type { Setting } from './setting-kinds.js';
+import { network } from './settings-networks.js';
+import { show } from './text.js';
 import { refuse } from './text-shape.js';
 
 /** The entry that stands for the agents' RPC, gossip and DNS ports. */
@@ -12,36 +23,122 @@ export const CONSUL_ENTRY = 'consul';
 /** What `init` and the window write. */
 export const NEW_PRIVATE_PORTS = [CONSUL_ENTRY];
 
+/** A private port or range that also admits some addresses and networks outside the cluster. */
+export interface Opening {
+  readonly port: string;
+  readonly from: readonly string[];
+}
+
+export type PrivateEntry = string | Opening;
+
+/** Returns the port, the range or the word `consul` of an entry. */
+export const portOfEntry = (entry: PrivateEntry): string => (typeof entry === 'string' ? entry : entry.port);
+
+/** Like {@link portOfEntry}, for an entry that has not been checked. */
+export const writtenPort = (written: unknown): string => String(isFields(written) ? written['port'] : written);
+
+const numberOrRange = (port: string): string | number => (/^\d+$/.test(port) ? Number(port) : port);
+
 /** Returns an entry as a document has it: a single port is a number. */
-export const writtenEntry = (entry: string): string | number => (/^\d+$/.test(entry) ? Number(entry) : entry);
+export const writtenEntry = (entry: PrivateEntry) =>
+  typeof entry === 'string' ? numberOrRange(entry) : { port: numberOrRange(entry.port), from: [...entry.from] };
+
+/** Returns an entry as YAML on one line. */
+export const entryText = (entry: PrivateEntry): string =>
+  typeof entry === 'string'
+    ? entry
+    : `{ port: ${entry.port}, from: [${entry.from.map((one) => (one.includes(':') ? `"${one}"` : one)).join(', ')}] }`;
+
+/** RPC and gossip, the HTTP and gRPC APIs, and DNS. */
+const CONSUL_PORTS = ['8300-8302', '8500-8503', '8600'];
+const MAX_SOURCES = 32;
+const CODE = 'bad-private-port';
+
+const scalar = (written: unknown): string =>
+  typeof written === 'string' || typeof written === 'number' ? String(written) : '';
+
+function portProblem(text: string, otherwise: Problem['message']): Problem | undefined {
+  if (portRange(text) !== undefined) return undefined;
+  if (/^[\d-]+\/(tcp|udp)$/i.test(text))
+    return { code: CODE, message: msg`a private port covers TCP and UDP: leave out the protocol` };
+  return /^\d+:\d+$/.test(text)
+    ? { code: CODE, message: msg`give only the host’s port, or a range with a dash such as 6000-6099` }
+    : { code: CODE, message: otherwise };
+}
+
+const openedPort: Rule = (text) =>
+  text === CONSUL_ENTRY || overlapsPorts(text, CONSUL_PORTS)
+    ? { code: CODE, message: msg`from cannot admit anyone to Consul’s ports: leave out ${CONSUL_PORTS}` }
+    : portProblem(text, msg`must be a port from 1 to 65535, or a range such as 6000-6099`);
+
+const source: Rule = (text) => {
+  const isAll = canonicalNetwork(text)?.endsWith('/0') === true;
+  if (isAll) return { code: CODE, message: msg`"${show(text)}" includes every address, so the port would not be private` };
+  if (text.includes('/')) return network(text);
+  return ipFamily(text) === undefined || isNotOneHost(text) || text.includes('%')
+    ? { code: CODE, message: msg`"${show(text)}" is not the IP address of a machine, or a network such as 10.8.0.0/24` }
+    : undefined;
+};
+
+function checkOpening({ port, from, ...others }: Record<string, unknown>, context: z.RefinementCtx): void {
+  const report = (problem: Problem | undefined, key: string): void => problem && refuse(context, problem, [key]);
+  for (const key of Object.keys(others))
+    report({ code: CODE, message: msg`an entry of privatePorts has only the keys port and from` }, key);
+  report(openedPort(scalar(port)), 'port');
+  const sources = listOf(from);
+  if (sources.length === 0 || sources.length > MAX_SOURCES)
+    report(
+      { code: CODE, message: msg`must be a list of 1 to ${MAX_SOURCES} addresses or networks, such as [192.0.2.50]` },
+      'from',
+    );
+  else for (const one of sources) report(source(scalar(one)), 'from');
+}
+
+const portsSchema = (words: string) => [
+  { type: 'integer', minimum: 1, maximum: 65_535 },
+  { type: 'string', pattern: `^(${words}[1-9][0-9]{0,4}(-[1-9][0-9]{0,4})?)$` },
+];
 
 const entry = z
   .unknown()
   .superRefine((written, context) => {
-    const text = typeof written === 'string' || typeof written === 'number' ? String(written) : undefined;
-    if (text === CONSUL_ENTRY || portRange(text ?? '') !== undefined) return;
-    refuse(context, {
-      code: 'bad-private-port',
-      message: /^[\d-]+\/(tcp|udp)$/i.test(text ?? '')
-        ? msg`a private port covers TCP and UDP: leave out the protocol`
-        : /^\d+:\d+$/.test(text ?? '')
-          ? msg`give only the host’s port, or a range with a dash such as 6000-6099`
-          : msg`must be consul, a port from 1 to 65535, or a range such as 6000-6099`,
-    });
+    if (isFields(written)) return checkOpening(written, context);
+    if (written === CONSUL_ENTRY) return;
+    const problem = portProblem(
+      scalar(written),
+      msg`must be consul, a port from 1 to 65535, or a range such as 6000-6099`,
+    );
+    if (problem !== undefined) refuse(context, problem);
   })
   .meta({
     anyOf: [
-      { type: 'integer', minimum: 1, maximum: 65_535 },
-      { type: 'string', pattern: '^(consul|[1-9][0-9]{0,4}(-[1-9][0-9]{0,4})?)$' },
+      ...portsSchema('consul|'),
+      {
+        type: 'object',
+        properties: {
+          port: { anyOf: portsSchema('') },
+          from: { type: 'array', items: { type: 'string' }, minItems: 1, maxItems: MAX_SOURCES },
+        },
+        required: ['port', 'from'],
+        additionalProperties: false,
+      },
     ],
   });
 
-export const privatePortsSetting: Setting<readonly string[] | undefined> = {
+function readEntry(written: unknown): PrivateEntry {
+  if (!isFields(written)) return String(written);
+  const from = listOf(fields(written)['from'])
+    .map(String)
+    .map((one) => withoutHostPrefix(canonicalNetwork(one) ?? canonicalAddress(one)));
+  return { port: writtenPort(written), from: [...new Set(from)] };
+}
+
+export const privatePortsSetting: Setting<readonly PrivateEntry[] | undefined> = {
   onChange: 'none',
   section: 'network',
   schema: z.array(entry).max(200),
   description:
-    "[Ports](private-ports.md) that only the cluster's hosts and their containers can reach: a port of the hosts, a range such as `6000-6099`, or `consul` for the agents' RPC, gossip and DNS ports.",
+    "[Ports](private-ports.md) that only the cluster's hosts and their containers can reach: a port of the hosts, a range such as `6000-6099`, or `consul` for the agents' RPC, gossip and DNS ports. `{ port: 5432, from: [192.0.2.50] }` also admits these addresses or networks.",
   field: {
     control: 'lines',
     numeric: true,
@@ -51,8 +148,8 @@ export const privatePortsSetting: Setting<readonly string[] | undefined> = {
     help: msg`One per line. Only the cluster’s hosts and their containers can reach these ports. The word consul stands for the agents’ own.`,
   },
   read(written) {
-    const entries = [...new Set(listOf(written).map(String))];
-    return entries.length === 0 ? undefined : entries;
+    const entries = new Map(listOf(written).map(readEntry).map((one) => [entryText(one), one]));
+    return entries.size === 0 ? undefined : [...entries.values()];
   },
   write: (entries) => entries.map(writtenEntry),
 };

@@ -29,3 +29,7 @@ export function subtractPorts(entries: readonly string[], others: readonly strin
       .filter(([first, last]) => first <= last);
   return ranges.map(entryOf);
 }
+
+/** Returns whether an entry has a port of the others. */
+export const overlapsPorts = (entry: string, others: readonly string[]): boolean =>
+  rangesOf([entry]).some(([first, last]) => rangesOf(others).some(([from, to]) => from <= last && first <= to));

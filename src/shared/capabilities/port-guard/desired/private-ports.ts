@@ -3,10 +3,11 @@
 import { AGENT_DNS_PORT } from '../../../consul/index.js';
 import { bridgeOn } from '../../../desired/discovered.js';
 import type { DesiredPrivatePorts } from '../../../desired/types.js';
+import { groupBy } from '../../../group-by.js';
 import { oncePer } from '../../../memo.js';
 import { allNodes, wanAddress } from '../../../topology/create.js';
 import { portOf } from '../../../topology/listen.js';
-import { CONSUL_ENTRY } from '../../../topology/private-ports.js';
+import { CONSUL_ENTRY, type Opening, type PrivateEntry, portOfEntry } from '../../../topology/private-ports.js';
 import type { Topology } from '../../../topology/types.js';
 import {
   canonicalAddress,
@@ -20,12 +21,14 @@ import type { Placement } from '../../contract/desired.js';
 /** RPC, LAN gossip, WAN gossip and DNS. A client has the same, so that a change of its role changes no rule. */
 const AGENT_PORTS = ['8300-8302', String(AGENT_DNS_PORT)];
 
-const clusterOf = oncePer((topology: Topology): Pick<DesiredPrivatePorts, 'admitted' | 'members'> => {
+const clusterOf = oncePer((topology: Topology): Pick<DesiredPrivatePorts, 'admitted' | 'outsiders' | 'members'> => {
   const { networks = [] } = topology;
   const isInside = insideOf(networks);
   const hosts = allNodes(topology).map(({ host }) => host);
   const addresses = hosts.flatMap((host) => [host.advertise, wanAddress(host)]).map(canonicalAddress);
+  const own = new Set([...addresses, ...hosts.map(({ address }) => canonicalAddress(address))]);
   return {
+    outsiders: networks.map(withoutHostPrefix).filter((one) => !own.has(one)),
     admitted: [
       ...new Set([...networks.map(withoutHostPrefix), ...addresses.filter((one) => !isInside(one))]),
     ].sort(),
@@ -36,20 +39,34 @@ const clusterOf = oncePer((topology: Topology): Pick<DesiredPrivatePorts, 'admit
   };
 });
 
+/** Returns one opening for each port or range, without the agent's ports. */
+function openingsOf(entries: readonly PrivateEntry[], consul: readonly string[]): Opening[] {
+  const all = entries.flatMap((entry) =>
+    typeof entry === 'string' ? [] : subtractPorts([entry.port], consul).map((port) => ({ ...entry, port })),
+  );
+  return [...groupBy(all, ({ port }) => port)].map(([port, own]) => ({
+    port,
+    from: [...new Set(own.flatMap(({ from }) => from))],
+  }));
+}
+
 /** A range that includes one of the agents' ports counts as `consul` too, because only those are tested before they close. */
 export function desiredPrivatePorts({ topology, host, family, found }: Placement): DesiredPrivatePorts {
   const entries = topology.privatePorts ?? [];
+  const ports = entries.map(portOfEntry);
   const hasConsul =
-    entries.includes(CONSUL_ENTRY) ||
-    [8300, 8301, 8302, AGENT_DNS_PORT].some((port) => coversPort(entries, port));
+    ports.includes(CONSUL_ENTRY) ||
+    [8300, 8301, 8302, AGENT_DNS_PORT].some((port) => coversPort(ports, port));
   const listed = topology.dns === undefined ? (host.listen?.dns ?? []).map(portOf) : [];
   const otherDns = [...listed, ...(family.family === 'progrium' ? [53] : [])].map(String);
   const consul = hasConsul ? [...new Set([...AGENT_PORTS, ...otherDns])] : [];
+  const openings = openingsOf(entries, [...AGENT_PORTS, ...otherDns]);
   return {
     bridge: bridgeOn(host, found),
     entries,
     consul,
-    ports: subtractPorts(entries, consul),
+    ports: [...new Set(subtractPorts(ports, consul))],
+    ...(openings.length > 0 && { openings }),
     ...clusterOf(topology),
   };
 }

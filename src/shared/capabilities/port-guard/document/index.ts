@@ -3,6 +3,7 @@
 import { msg } from '../../../text/message.js';
 import type { Draft } from '../../../topology/draft.js';
 import { fields, list } from '../../../topology/lenient.js';
+import { writtenPort } from '../../../topology/private-ports.js';
 import type { Report } from '../../../topology/report.js';
 import { coversPort, isLoopback } from '../../../values/index.js';
 import { neededFor } from '../../../versions/index.js';
@@ -34,7 +35,7 @@ function checkPrivatePorts(value: unknown, { hosts }: Draft, report: Report): vo
   const direct = hosts.filter(({ address = '' }) => address !== 'localhost' && !isLoopback(address));
   const logins = [...new Set(direct.map(({ port }) => port))];
   for (const [index, entry] of list(fields(value)['privatePorts']).entries()) {
-    const port = logins.find((one) => coversPort([String(entry)], one));
+    const port = logins.find((one) => coversPort([writtenPort(entry)], one));
     if (port !== undefined)
       report.add(
         'private-ssh-port',

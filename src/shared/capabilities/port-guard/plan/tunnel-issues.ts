@@ -5,7 +5,7 @@ import type { Tunnel } from '../../../plan/capability-data/port-guard.js';
 import type { Facts, ReachableFacts } from '../../../plan/facts.js';
 import type { PlanIssue } from '../../../plan/types.js';
 import { type Message, msg } from '../../../text/index.js';
-import { CONSUL_ENTRY } from '../../../topology/private-ports.js';
+import { CONSUL_ENTRY, entryText, type PrivateEntry } from '../../../topology/private-ports.js';
 import { coversPort, insideOf, sameAddress, subtractPorts } from '../../../values/index.js';
 import type { PlannedHost } from '../../contract/plan.js';
 import { installedOn } from './private-rules.js';
@@ -42,10 +42,13 @@ function useOf({ name, carries }: Tunnel): Message {
 }
 
 /** The entries apply to all hosts, so the hint leaves out the ports of every host's tunnels. */
-function hintFor(entries: readonly string[], all: Facts, withCandidates: boolean): Message {
+function hintFor(entries: readonly PrivateEntry[], all: Facts, withCandidates: boolean): Message {
   const tunnels = [...neededIn(all).values()].flat().filter((one) => withCandidates || isCertain(one));
   const open = [...new Set(tunnels.flatMap(({ ports }) => ports))].map(String);
-  const left = entries.flatMap((entry) => (entry === CONSUL_ENTRY ? entry : subtractPorts([entry], open)));
+  const left = entries.flatMap((entry) => {
+    if (typeof entry === 'string') return entry === CONSUL_ENTRY ? entry : subtractPorts([entry], open);
+    return subtractPorts([entry.port], open).map((port) => entryText({ ...entry, port }));
+  });
   return msg`To keep the tunnel open, list only these in privatePorts: ${`[${left.join(', ')}]`}`;
 }
 
