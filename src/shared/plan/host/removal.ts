@@ -24,6 +24,7 @@ import { restartDuePath } from '../security/restart-due.js';
 import { dataVolumeOf, hasAnonymousData, runsServer } from '../server-data.js';
 import { addClosing } from './closing.js';
 import { addRestartResume } from './engine-restart.js';
+import { addFileRemoval } from './file-step.js';
 import { fileAt } from './files.js';
 import { addChains } from './firewall.js';
 import { startIssue } from './firewall-start.js';
@@ -238,16 +239,7 @@ function removeFiles(node: DesiredNode, facts: ReachableFacts, lane: Lane, kept:
       });
       return;
     }
-    lane.add(
-      { kind: 'file-remove', path, directory, ...(sha256 === undefined ? {} : { sha256 }) },
-      {
-        title: msg`Remove ${path}`,
-        before: directory ? msg`a directory managed by Raftyard` : msg`a file managed by Raftyard`,
-        after: directory ? msg`deleted if it is empty` : msg`absent`,
-        needsRoot: true,
-        commands: [commandLine(directory ? ['rmdir', path] : ['rm', '-f', path])],
-      },
-    );
+    addFileRemoval(lane, { path, sha256, directory });
   };
   for (const file of state.files) {
     const have = fileAt(facts, file.path);

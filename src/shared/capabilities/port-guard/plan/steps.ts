@@ -4,7 +4,7 @@ import { API_PORT } from '../../../consul/index.js';
 import type { DesiredFile, GuardSettings } from '../../../desired/types.js';
 import { sha256Hex } from '../../../digest.js';
 import type { Lane } from '../../../plan/builder.js';
-import { addFileStep } from '../../../plan/host/file-step.js';
+import { addFileRemoval, addFileStep } from '../../../plan/host/file-step.js';
 import { digestAt } from '../../../plan/host/files.js';
 import { commandLine } from '../../../shell/quote.js';
 import { type Message, msg } from '../../../text/index.js';
@@ -96,16 +96,7 @@ export function addGuardRemoval(lane: Lane, facts: Facts, needs: readonly string
   for (const path of [service, script]) {
     const sha256 = digestNow(lane, facts, path);
     if (sha256 === undefined) continue;
-    lane.add(
-      { kind: 'file-remove', path, directory: false, sha256 },
-      {
-        title: msg`Remove ${path}`,
-        before: msg`a file managed by Raftyard`,
-        after: msg`absent`,
-        needsRoot: true,
-        commands: [commandLine(['rm', '-f', path])],
-      },
-    );
+    addFileRemoval(lane, { path, sha256 });
   }
 }
 

@@ -1,9 +1,8 @@
 /** Plans the program `redeploy`, which is beside every registrar. */
 import type { Lane } from '../../../plan/builder.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
-import { addFileStep } from '../../../plan/host/file-step.js';
+import { addFileRemoval, addFileStep } from '../../../plan/host/file-step.js';
 import { digestAt } from '../../../plan/host/files.js';
-import { commandLine } from '../../../shell/quote.js';
 import { msg } from '../../../text/index.js';
 import { redeployPath } from '../desired/paths.js';
 import { redeployFile } from '../desired/redeploy.js';
@@ -25,15 +24,5 @@ export function addRedeployRemoval(lane: Lane, facts: ReachableFacts, needs: rea
   const path = redeployPath(lane.node.workdir);
   const sha256 = digestAt(facts, path);
   if (facts.registrar?.redeploy !== 'ours' || sha256 === undefined) return;
-  lane.add(
-    { kind: 'file-remove', path, directory: false, sha256 },
-    {
-      title: msg`Remove ${path}`,
-      before: msg`a file managed by Raftyard`,
-      after: msg`absent`,
-      needsRoot: true,
-      commands: [commandLine(['rm', '-f', path])],
-      needs,
-    },
-  );
+  addFileRemoval(lane, { path, sha256 }, needs);
 }
