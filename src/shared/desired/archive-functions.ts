@@ -1,6 +1,6 @@
 /** What the timer's program and Raftyard's own scripts know about a folder of daily snapshots. */
 
-import { assignments } from '../shell/program.js';
+import { functionsText } from '../shell/program.js';
 import ARCHIVES from './archives.sh?raw';
 import { BESIDE_SNAPSHOTS, FOLDER_MARKS } from './snapshot-folder.js';
 
@@ -13,4 +13,4 @@ export const ARCHIVE_VALUES = {
 };
 
 /** The functions of archives.sh, with their values. */
-export const ARCHIVE_FUNCTIONS = assignments(ARCHIVE_VALUES) + ARCHIVES;
+export const ARCHIVE_FUNCTIONS = functionsText(ARCHIVE_VALUES, ARCHIVES);

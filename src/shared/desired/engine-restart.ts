@@ -1,6 +1,6 @@
 /** The script that restarts a host's Docker Engine with its containers. Plans and exports restart Docker in no other way. */
 
-import { assignments, programText } from '../shell/program.js';
+import { functionsText, programText } from '../shell/program.js';
 import { SYSTEMD_LIST } from '../shell/systemd.js';
 import { defaultAt } from '../topology/defaults.js';
 import type { Topology } from '../topology/types.js';
@@ -58,8 +58,10 @@ const RESTART_PROGRAM = programText(
 );
 
 /** Defines `restart_docker`. It exits with 3 if containers remain stopped; the caller removes {@link RESTART_HOME} once it has said so. */
-export const RESTART_FUNCTION =
-  assignments({ restart_home: RESTART_HOME, restart_program: RESTART_PROGRAM }) + LAUNCH;
+export const RESTART_FUNCTION = functionsText(
+  { restart_home: RESTART_HOME, restart_program: RESTART_PROGRAM },
+  LAUNCH,
+);
 
 /** For exported scripts: defines `restart_or_fail`, which takes the arguments of `restart_docker`. */
 export const RESTART_OR_FAIL = `${RESTART_FUNCTION}

@@ -20,10 +20,18 @@ export const assignments = (values: ProgramValues): string =>
     .map(([name, value]) => assignment(name, value))
     .join('');
 
+/** Leaves out the comments that begin with `##`, so that changing one is no update on hosts. */
+const withoutNotes = (source: string): string => source.replace(/^[ \t]*##.*\n/gm, '');
+
+/** Returns files that only define functions, after their values, for a script that is built around them. */
+export const functionsText = (values: ProgramValues, ...sources: readonly string[]): string =>
+  assignments(values) + sources.map(withoutNotes).join('');
+
 function withHeader(source: string, header: string, functions: readonly string[]): string {
   const end = source.indexOf('\n\n') + 1;
   const written = `# Written by Raftyard.\n${header}`;
-  return [source.slice(0, end), written, ...functions, source.slice(end + 1)].join('\n');
+  const rest = [...functions, source.slice(end + 1)].map(withoutNotes);
+  return [withoutNotes(source.slice(0, end)), written, ...rest].join('\n');
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Shell code that finds the host's DNS servers where no plan is made. A test compares its choice with the plan's. */
-import { assignments } from '../../../shell/program.js';
+import { functionsText } from '../../../shell/program.js';
 import { INNER_ADDRESS } from '../document/inner-address.js';
 import SERVERS_AWK from './host-servers.awk?raw';
 import HOST_SERVERS from './host-servers.sh?raw';
@@ -19,4 +19,4 @@ export const HOST_SERVERS_VALUES = {
 };
 
 /** Defines `host_servers`, with its values. */
-export const HOST_SERVERS_FUNCTION = assignments(HOST_SERVERS_VALUES) + HOST_SERVERS;
+export const HOST_SERVERS_FUNCTION = functionsText(HOST_SERVERS_VALUES, HOST_SERVERS);

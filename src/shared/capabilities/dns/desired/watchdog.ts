@@ -5,7 +5,7 @@ import { CLUSTER_LABEL } from '../../../desired/labels.js';
 import { lockPath, workPrefix } from '../../../desired/lock-paths.js';
 import { resolverPath } from '../../../desired/paths.js';
 import type { DesiredFile, DesiredResolver } from '../../../desired/types.js';
-import { LIBRARY, programText } from '../../../shell/program.js';
+import { functionsText, LIBRARY, programText } from '../../../shell/program.js';
 import { REGISTRAR_LABEL } from '../../registrar/desired/paths.js';
 import { HOST_SERVERS, HOST_SERVERS_VALUES } from './host-servers.js';
 import LABELED_AWK from './labeled.awk?raw';
@@ -22,7 +22,7 @@ interface Watched extends Pick<DesiredResolver, 'container' | 'image'> {
 }
 
 /** Defines `reload`, with which a run changes the resolver's settings as the watchdog does. */
-export const RELOAD_FUNCTION = LIBRARY + RELOAD;
+export const RELOAD_FUNCTION = functionsText({}, LIBRARY, RELOAD);
 
 function script(clusterId: string, { container, image, readsVariables }: Watched): string {
   const { corefile, proven } = resolverPaths(clusterId);

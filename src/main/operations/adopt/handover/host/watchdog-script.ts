@@ -1,7 +1,7 @@
 /** The program that leaves a host with one running agent if the run of its handover is gone. It follows the stages as `handBack` does. */
 import { CLUSTER_LABEL } from '../../../../../shared/desired/labels.js';
 import { retiredName } from '../../../../../shared/operations/adopt/steps.js';
-import { assignments, type ProgramValues, programText } from '../../../../../shared/shell/program.js';
+import { functionsText, type ProgramValues, programText } from '../../../../../shared/shell/program.js';
 import { type Site, WATCHED } from '../../../../engine/state/adoption-record.js';
 import DISMISS from './dismiss.sh?raw';
 import { STEP_FUNCTIONS, stepValues } from './steps.js';
@@ -21,7 +21,7 @@ const watchValues = (cluster: string): ProgramValues => ({
 });
 
 /** Sets `$watched`, `$lease` and `$service`, and defines `dismiss`. */
-export const watchdogNames = (cluster: string): string => assignments(watchValues(cluster)) + DISMISS;
+export const watchdogNames = (cluster: string): string => functionsText(watchValues(cluster), DISMISS);
 
 function oldAgentValues({ record }: Site): ProgramValues {
   const { origin, dataDir } = record.agent;
