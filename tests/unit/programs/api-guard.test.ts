@@ -155,12 +155,49 @@ describe.each(POSIX_SHELLS)('under %s, the guard', (shell) => {
   });
 
   it('sets the rules again after a flush, and only then', async () => {
-    const sleep = `[ $1 = 5 ] || exec sleep $1
+    const sleep = `[ $1 = 4 ] || exec sleep $1
       echo >>/run/rounds
       case $(($(wc -l </run/rounds))) in 2) rm /run/nft ;; 4) exit 1 ;; esac`;
     const { run } = hostWith(shell, { sleep });
     await run();
     expect(await run('--watch')).toBe('0; nft -f; nft');
+  });
+
+  /** Returns the rounds in which the watch lists or sets the rules. A monitor reports what `change` does in round 20. */
+  async function watched(stubs: Stubs, change: string): Promise<{ listed: number[]; set: number[] }> {
+    const sleep = `[ $1 = 4 ] || exec sleep $1
+      echo >>/run/rounds
+      case $(($(wc -l </run/rounds))) in 20) ${change} ;; 24) exit 1 ;; esac`;
+    const { host, run } = hostWith(shell, { ...stubs, sleep });
+    await run();
+    const found = { listed: new Set<number>(), set: new Set<number>() };
+    let round = 0;
+    for (const call of (await host.run(LAYOUT.script, ['--watch'])).calls) {
+      if (call === 'sleep 4') round++;
+      if (/list table|mangle -S$/.test(call)) found.listed.add(round);
+      if (/^nft -f|^iptables-restore/.test(call)) found.set.add(round);
+    }
+    return { listed: [...found.listed], set: [...found.set] };
+  }
+
+  const MONITORED = { nft: `[ $1 != monitor ] || exec sleep 30\n${NFT}` };
+  const EVENT = `echo change >>/run/${LAYOUT.name}.events`;
+
+  // biome-ignore format: one case per line
+  it.each<[string, string, number[], number[]]>([
+    ['only once a minute while nothing is reported', ':', [1, 2, 3, 18], []],
+    ['after a change of other rules', EVENT, [1, 2, 3, 18, 20], []],
+    ['and sets them in the round after a flush', `rm /run/nft; ${EVENT}`, [1, 2, 3, 18, 20, 21], [20]],
+    ['and sets them when an interface appears', 'mkdir -p /sys/class/net/br-ex', [1, 2, 3, 18, 20, 21], [20]],
+  ])('lists the rules %s', async (_, change, listed, set) => {
+    expect(await watched(MONITORED, change)).toEqual({ listed, set });
+  });
+
+  it.each<[string, Stubs, string]>([
+    ['the legacy iptables', NO_NFT, 'rm /run/jump'],
+    ['a monitor that ends', {}, 'rm /run/nft'],
+  ])('notices a flush in the next round with %s', async (_, stubs, flush) => {
+    expect((await watched(stubs, flush)).set).toEqual([20]);
   });
 
   it.each([
@@ -173,7 +210,7 @@ describe.each(POSIX_SHELLS)('under %s, the guard', (shell) => {
   ])('%s', async (_, saved, held) => {
     const { host, run } = hostWith(shell, {
       nft: `case $1 in -c) cat ;; -i) head -n 1 >/run/line; mv /run/line /run/held; exec sleep 30 ;; *) ${NFT} ;; esac`,
-      sleep: `[ $1 = 5 ] || { echo none >/run/line; mv /run/line /run/held; exec sleep 30; }
+      sleep: `[ $1 = 4 ] || { echo none >/run/line; mv /run/line /run/held; exec sleep 30; }
         until [ -e /run/held ]; do sleep 0.01; done; exit 1`,
     });
     host.write('/etc/nftables.conf', saved);

@@ -19,6 +19,11 @@ const RULES: PrivateRules = {
   bridges: ['shop0'],
 };
 
+const OPENINGS = [
+  { port: '6379', from: ['192.0.2.50', '2001:db8:1::/64'] },
+  { port: '6000-6099', from: ['10.8.0.0/24'] },
+];
+
 /** Keeps the rules of the private ports' table in a file. */
 const NFT = `case $* in
   *raftyard_api*) exit 1 ;;
@@ -98,33 +103,18 @@ describe.each(POSIX_SHELLS)('under %s, the private ports', (shell) => {
   it.each<[string, Stubs]>([
     ['nft', {}],
     ['iptables', NO_NFT],
-  ])(
-    'count as set in preflight if the script of an earlier release has set them with %s',
-    async (_, stubs) => {
-      const { host, run } = hostWith(shell, stubs);
-      const current = host.read(LAYOUT.script) ?? '';
-      const functions = guardFunctions(LAYOUT.name, { bridge: 'docker0', api: true });
-      host.write(
-        '/run/probe',
-        `${functions}${LINES_FUNCTION}set -- '' '' ${LAYOUT.script}\n${PRIVATE_SCRIPT}`,
-      );
-      const isSet = async (): Promise<boolean> =>
-        (await host.run('/run/probe')).stdout.includes('private=set');
-      host.write(
-        LAYOUT.script,
-        current
-          .split('\n')
-          .filter((line) => !line.includes('dhcpv6_port'))
-          .join('\n'),
-      );
-      await run();
-      expect(await isSet()).toBe(true);
-      host.write(LAYOUT.script, current);
-      expect(await isSet()).toBe(false);
-      await run();
-      expect(await isSet()).toBe(true);
-    },
-  );
+  ])('count as set in preflight only with every opening, with %s', async (_, stubs) => {
+    const { host, install, run } = hostWith(shell, stubs);
+    const functions = guardFunctions(LAYOUT.name, { bridge: 'docker0', api: true });
+    host.write('/run/probe', `${functions}${LINES_FUNCTION}set -- '' '' ${LAYOUT.script}\n${PRIVATE_SCRIPT}`);
+    const isSet = async (): Promise<boolean> => (await host.run('/run/probe')).stdout.includes('private=set');
+    await run();
+    expect(await isSet()).toBe(true);
+    install({ ...RULES, openings: OPENINGS, alsoAt: ['198.51.100.7'] });
+    expect(await isSet()).toBe(false);
+    await run();
+    expect(await isSet()).toBe(true);
+  });
 
   it('fail if IPv6 would stay open', async () => {
     expect(await hostWith(shell, { ...NO_NFT, 'ip6tables-restore': 'exit 1' }).run()).toBe('1 v4');
@@ -154,4 +144,34 @@ it('counts the rules of iptables as in force only if both families have them', a
   ]);
   expect(read(lines('v6'))).toEqual([]);
   expect(parsePrivatePorts(new Map([['private-unread', ['yes']]]))).toBeUndefined();
+});
+
+it.each<[string, Stubs]>([
+  ['nft', {}],
+  ['iptables', NO_NFT],
+])('reads from the rules of %s that an opening admits nobody to other ports', async (filter, stubs) => {
+  const { install, run, lines } = hostWith('dash', stubs);
+  install({ ...RULES, ports: ['6379', '6000-6099'], openings: OPENINGS });
+  await run();
+  const listed: [string, string[]][] =
+    filter === 'nft'
+      ? [['private-nft', lines('nft').map((line) => `raftyard_private_0a1b2c3d ${line}`)]]
+      : [
+          ['private-iptables', lines('v4.jump', 'v4')],
+          ['private-ip6tables', lines('v6.jump', 'v6')],
+        ];
+  expect(parsePrivatePorts(new Map(listed))).toMatchObject([
+    {
+      ports: ['8300-8302', '6379', '6000-6099'],
+      admitted: RULES.admitted,
+      openings: OPENINGS,
+      guardsGateway: true,
+    },
+  ]);
+});
+
+it('has no comment that begins with ## on a host', () => {
+  const { content } = guardFiles(LAYOUT, { bridge: 'docker0', api: true, private: RULES })[0];
+  expect(content).toContain('# Written by Raftyard.');
+  expect(content).not.toMatch(/^\s*##/m);
 });

@@ -1,15 +1,15 @@
 # A second copy of the guard's rules that no firewall can flush: an nftables table with the flag "owner". Only the process that created such
 # a table can change it, and it ends with that process. Needs Linux 5.12 and nftables 0.9.9.
-: "${guard:?}" "${guards_api?}" "${api_port:?}" "${private:?}"
+: "${guard:?}" "${guards_api?}" "${api_port:?}" "${private:?}" "${stamp_file:?}"
 
-# Runs each line of the input as nftables commands, all in one process; with -c, only tests them.
-# A host with firewalld may lack nft, but has the same library for Python.
+## Runs each line of the input as nftables commands, all in one process; with -c, only tests them.
+## A host with firewalld may lack nft, but has the same library for Python.
 nft_lines() {
   if ! command -v nft >/dev/null; then
     python3 -I -c 'import sys, nftables
 nft = nftables.Nftables()
 if sys.argv[1:]: nft.set_dry_run(True)
-for line in sys.stdin:
+for line in filter(str.strip, sys.stdin):
     code, _, error = nft.cmd(line)
     if code: sys.exit(error)' "$@"
   elif [ $# = 0 ]; then
@@ -19,14 +19,26 @@ for line in sys.stdin:
   fi
 }
 
-# A ruleset that was saved with a held table does not load while the table is held, so none is held if the boot file is a saved ruleset.
+## A ruleset that was saved with a held table does not load while the table is held, so none is held if the boot file is a saved ruleset.
 saves_ruleset() {
   grep -qs -e "table ip $guard" -e "table inet $private" -e 'chain DOCKER' /etc/nftables.conf /etc/sysconfig/nftables.conf /etc/nftables/*
 }
 
+## Succeeds if a boot file may have changed since the last call. It starts no process. A file that is moved changes its directory.
+boot_file_changed() {
+  for file in /etc /etc/nftables.conf /etc/sysconfig /etc/sysconfig/nftables.conf /etc/nftables /etc/nftables/*; do
+    # shellcheck disable=SC3013
+    if [ -e "$file" ] && ! [ "$stamp_file" -nt "$file" ]; then
+      true >"$stamp_file"
+      return 0
+    fi
+  done
+  return 1
+}
+
 can_hold() { ! saves_ruleset && echo "add table ip ${guard}_test { flags owner; }" | nft_lines -c >/dev/null 2>&1; }
 
-# Prints one line of commands for each table.
+## Prints one line of commands for each table.
 held_tables() {
   if [ -n "$guards_api" ]; then
     echo "add table ip ${guard}_held { flags owner; chain sources { $(nft_rules | tr '\n' ';') };" \
@@ -38,13 +50,17 @@ held_tables() {
   fi
 }
 
-# hold SECONDS: holds the tables, compares the host's interfaces at this interval, and returns when the rules are outdated.
+## hold SECONDS: holds the tables, compares the host's interfaces at this interval, and returns when the rules are outdated.
 hold() {
-  held=$(interfaces)
+  held=$(lookalikes)
   {
     held_tables
-    # The empty line fails if the reader has ended.
-    while sleep "$1" && [ "$(interfaces)" = "$held" ] && ! saves_ruleset; do echo || break; done
+    while sleep "$1"; do
+      if bridges_changed && [ "$(lookalikes)" != "$held" ]; then break; fi
+      if boot_file_changed && saves_ruleset; then break; fi
+      ## The empty line fails if the reader has ended.
+      echo || break
+    done
   } | nft_lines >/dev/null
 }
 
@@ -52,8 +68,8 @@ has_copy() {
   if command -v nft; then nft list table inet "${private}_held"; else echo "list table inet ${private}_held" | nft_lines; fi
 }
 
-# Waits a few seconds for the copy of the private ports. A firewall may start after the network, and firewalld flushes iptables once more
-# after systemd counts it as started.
+## Waits a few seconds for the copy of the private ports. A firewall may start after the network, and firewalld flushes iptables once more
+## after systemd counts it as started.
 await_copy() {
   if ! has_private_ports || ! can_hold; then return 0; fi
   for _ in 1 2 3 4 5 6 7 8 9 10; do

@@ -4,7 +4,7 @@
 
 firewalls='firewalld ufw nftables iptables ip6tables netfilter-persistent'
 
-# Prints the guard's service, and every unit that systemd starts only after it.
+## Prints the guard's service, and every unit that systemd starts only after it.
 followers() {
   found=$unit known=
   while [ "$found" != "$known" ]; do
@@ -15,7 +15,7 @@ followers() {
   printf '%s\n' "$found"
 }
 
-# Prints the firewalls that systemd is starting, or is about to start.
+## Prints the firewalls that systemd is starting, or is about to start.
 starting_firewalls() {
   queued=$(systemctl list-jobs --full --no-legend)
   for name in $firewalls; do
@@ -23,7 +23,7 @@ starting_firewalls() {
   done
 }
 
-# Waits up to a minute for the firewalls that do not wait for the guard. The watch repairs what a later one flushes.
+## Waits up to a minute for the firewalls that do not wait for the guard. The watch repairs what a later one flushes.
 await_firewalls() {
   [ -n "$(starting_firewalls)" ] || return 0
   later=$(followers)

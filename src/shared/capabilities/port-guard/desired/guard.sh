@@ -9,41 +9,18 @@
 #   consul-api-guard.sh --wait     wait until --watch protects them from a reload of the firewall
 #   consul-api-guard.sh --remove   remove them
 
-: "${watch_seconds:?}" "${guards_api?}" "${lookalikes_file:?}"
+: "${guards_api?}" "${rules_version:?}"
 export LC_ALL=C
 
 guard_is_set() { { [ -z "$guards_api" ] || api_is_set; } && { ! has_private_ports || private_is_set; }; }
 
-# Prints the interfaces to remember: the present ones first, and only plain names.
-lookalikes_to_keep() { { present_lookalikes && former_lookalikes; } | grep -x '[A-Za-z0-9_.-]*' | awk '!seen[$0]++' | head -n 32; }
-
-remember_lookalikes() {
-  [ "$(lookalikes_to_keep)" = "$(former_lookalikes)" ] || write_file "$lookalikes_file" lookalikes_to_keep ||
-    warn "Cannot write $lookalikes_file."
-}
-
-# One kind of rules is set even if the other fails.
+## One kind of rules is set even if the other fails.
 guard_set() {
   failed=0
   remember_lookalikes
   if [ -n "$guards_api" ]; then api_set; else api_remove; fi || failed=1
   if has_private_ports; then private_set; else private_remove; fi || failed=1
   return $failed
-}
-
-# Tries again every minute where no table can be held.
-keep_second_copy() {
-  while :; do
-    { can_hold && hold "$watch_seconds"; } || sleep 60
-  done
-}
-
-keep_rules() {
-  while sleep "$watch_seconds"; do
-    guard_is_set && continue
-    log 'Setting the rules again.'
-    guard_set
-  done
 }
 
 case ${1:-} in

@@ -10,19 +10,25 @@
 import { API_PORT } from '../../../consul/index.js';
 import type { DesiredFile, GuardSettings } from '../../../desired/types.js';
 import { GATEWAY_BRIDGE } from '../../../shell/bridge-rules.js';
-import { assignments, type ProgramValues, programText } from '../../../shell/program.js';
+import { functionsText, type ProgramValues, programText } from '../../../shell/program.js';
 import { commandLine } from '../../../shell/quote.js';
 import { SYSTEMD_LIST, unitQuote } from '../../../shell/systemd.js';
 import GUARD from './guard.sh?raw';
+import API from './guard-api.sh?raw';
 import HOLD from './guard-hold.sh?raw';
+import INTERFACES from './guard-interfaces.sh?raw';
 import ORDER from './guard-order.sh?raw';
 import PRIVATE from './guard-private.sh?raw';
-import RULES from './guard-api.sh?raw';
+import PRIVATE_RULES from './guard-private-rules.sh?raw';
+import WATCH from './guard-watch.sh?raw';
 
 export const GUARD_SCRIPT = 'consul-api-guard.sh';
 
-/** Interval at which the service checks the rules. */
+/** The service restores the rules within this time. It checks them a second earlier, because setting them takes time too. */
 export const WATCH_SECONDS = 5;
+
+/** Raise it when the same settings give other rules. The scripts of releases without the gateway's rules do not have the value. */
+export const RULES_VERSION = '2';
 
 export const DHCPV6_CLIENT_PORT = 546;
 
@@ -72,6 +78,7 @@ export const PRIVATE_LISTS = {
   ports: 'user_ports',
   admitted: 'admitted',
   bridges: 'named_bridges',
+  alsoAt: 'also_at',
 } as const;
 
 const valuesOf = (guard: string, { bridge, api, private: rules }: GuardSettings): ProgramValues => ({
@@ -80,20 +87,27 @@ const valuesOf = (guard: string, { bridge, api, private: rules }: GuardSettings)
   gateway_bridge: GATEWAY_BRIDGE,
   api_port: API_PORT,
   lookalikes_file: `/var/lib/${guard.replace(/^raftyard_(api_)?/, 'raftyard-bridges-')}`,
+  events_file: `/run/${guard}.events`,
+  stamp_file: `/run/${guard}.stamp`,
   dhcpv6_port: DHCPV6_CLIENT_PORT,
   guards_api: api ? 'yes' : '',
   private: privateTableOf(guard),
   ...Object.fromEntries(
     Object.entries(PRIVATE_LISTS).map(([key, name]) => [
       name,
-      rules?.[key as keyof typeof PRIVATE_LISTS].join(' ') ?? '',
+      rules?.[key as keyof typeof PRIVATE_LISTS]?.join(' ') ?? '',
     ]),
   ),
+  openings: (rules?.openings ?? [])
+    .flatMap(({ port, from }) => from.map((one) => `${port}=${one}`))
+    .join(' '),
 });
+
+const FUNCTIONS = [INTERFACES, API, PRIVATE_RULES, PRIVATE, HOLD];
 
 /** Returns the functions of the guard's program, for probes and steps. @param guard see {@link GuardLayout.name} */
 export const guardFunctions = (guard: string, settings: GuardSettings): string =>
-  assignments(valuesOf(guard, settings)) + RULES + PRIVATE + HOLD;
+  functionsText(valuesOf(guard, settings), ...FUNCTIONS);
 
 const DOCKER = 'docker.service snap.docker.dockerd.service';
 
@@ -112,7 +126,7 @@ Before=network-pre.target ${DOCKER}`;
 
 /**
  * Returns the service. It sets the rules before Docker starts, and then watches them: firewalld flushes iptables when it reloads or stops,
- * and nftables.service every table, without an event to wait for. Stopping it leaves the rules, because the agent may keep running.
+ * and nftables.service every table. Stopping it leaves the rules, because the agent may keep running.
  * It names no firewall, whose own order could close a cycle; `--queue` waits for them instead.
  */
 function serviceOf({ script }: GuardLayout, hasPrivate: boolean): string {
@@ -139,12 +153,17 @@ export function guardFiles(
   places: GuardLayout,
   settings: GuardSettings,
 ): readonly [script: DesiredFile, service: DesiredFile] {
-  const values = { ...valuesOf(places.name, settings), watch_seconds: WATCH_SECONDS, unit: places.unit };
+  const values = {
+    ...valuesOf(places.name, settings),
+    rules_version: RULES_VERSION,
+    watch_seconds: WATCH_SECONDS - 1,
+    unit: places.unit,
+  };
   return [
     {
       path: places.script,
       mode: 0o755,
-      content: programText(GUARD, values, [RULES, PRIVATE, HOLD, SYSTEMD_LIST, ORDER]),
+      content: programText(GUARD, values, [...FUNCTIONS, WATCH, SYSTEMD_LIST, ORDER]),
     },
     { path: places.service, mode: 0o644, content: serviceOf(places, settings.private !== undefined) },
   ];
