@@ -25,6 +25,7 @@ const TRANSIENT: ReadonlySet<IssueCode> = new Set<IssueCode>([
   ...REGISTRATION_CODES,
   'containers-blocked',
   'host-unreachable',
+  'private-chosen',
   'private-ports',
   'private-tunnel-closed',
   'image-unavailable',

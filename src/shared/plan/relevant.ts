@@ -56,7 +56,13 @@ function relevant(facts: HostFacts): unknown {
     ...(facts.containerApi === undefined ? {} : { containerApi }),
     // Containers and sockets come and go, and another computer may apply the plan.
     ...(privatePorts && {
-      privatePorts: { ...privatePorts, published: undefined, tunnels: undefined, loginFrom: undefined },
+      privatePorts: {
+        ...privatePorts,
+        published: undefined,
+        masquerades: undefined,
+        tunnels: undefined,
+        loginFrom: undefined,
+      },
     }),
     workdir: {
       exists: facts.workdir.exists,

@@ -6,6 +6,7 @@ import {
   canonicalNetwork,
   ipFamily,
   isNotOneHost,
+  isUnspecified,
   overlapsPorts,
   portRange,
   withoutHostPrefix,
@@ -35,13 +36,16 @@ export type PrivateEntry = string | Opening;
 export const portOfEntry = (entry: PrivateEntry): string => (typeof entry === 'string' ? entry : entry.port);
 
 /** Like {@link portOfEntry}, for an entry that has not been checked. */
-export const writtenPort = (written: unknown): string => String(isFields(written) ? written['port'] : written);
+export const writtenPort = (written: unknown): string =>
+  String(isFields(written) ? written['port'] : written);
 
 const numberOrRange = (port: string): string | number => (/^\d+$/.test(port) ? Number(port) : port);
 
 /** Returns an entry as a document has it: a single port is a number. */
 export const writtenEntry = (entry: PrivateEntry) =>
-  typeof entry === 'string' ? numberOrRange(entry) : { port: numberOrRange(entry.port), from: [...entry.from] };
+  typeof entry === 'string'
+    ? numberOrRange(entry)
+    : { port: numberOrRange(entry.port), from: [...entry.from] };
 
 /** Returns an entry as YAML on one line. */
 export const entryText = (entry: PrivateEntry): string =>
@@ -73,22 +77,33 @@ const openedPort: Rule = (text) =>
 
 const source: Rule = (text) => {
   const isAll = canonicalNetwork(text)?.endsWith('/0') === true;
-  if (isAll) return { code: CODE, message: msg`"${show(text)}" includes every address, so the port would not be private` };
+  if (isAll)
+    return {
+      code: CODE,
+      message: msg`"${show(text)}" includes every address, so the port would not be private`,
+    };
   if (text.includes('/')) return network(text);
-  return ipFamily(text) === undefined || isNotOneHost(text) || text.includes('%')
-    ? { code: CODE, message: msg`"${show(text)}" is not the IP address of a machine, or a network such as 10.8.0.0/24` }
+  return ipFamily(text) === undefined || isNotOneHost(text) || isUnspecified(text) || text.includes('%')
+    ? {
+        code: CODE,
+        message: msg`"${show(text)}" is not the IP address of a machine, or a network such as 10.8.0.0/24`,
+      }
     : undefined;
 };
 
 function checkOpening({ port, from, ...others }: Record<string, unknown>, context: z.RefinementCtx): void {
-  const report = (problem: Problem | undefined, key: string): void => problem && refuse(context, problem, [key]);
+  const report = (problem: Problem | undefined, key: string): void =>
+    problem && refuse(context, problem, [key]);
   for (const key of Object.keys(others))
     report({ code: CODE, message: msg`an entry of privatePorts has only the keys port and from` }, key);
   report(openedPort(scalar(port)), 'port');
   const sources = listOf(from);
   if (sources.length === 0 || sources.length > MAX_SOURCES)
     report(
-      { code: CODE, message: msg`must be a list of 1 to ${MAX_SOURCES} addresses or networks, such as [192.0.2.50]` },
+      {
+        code: CODE,
+        message: msg`must be a list of 1 to ${MAX_SOURCES} addresses or networks, such as [192.0.2.50]`,
+      },
       'from',
     );
   else for (const one of sources) report(source(scalar(one)), 'from');
@@ -148,7 +163,11 @@ export const privatePortsSetting: Setting<readonly PrivateEntry[] | undefined> =
     help: msg`One per line. Only the cluster’s hosts and their containers can reach these ports. The word consul stands for the agents’ own.`,
   },
   read(written) {
-    const entries = new Map(listOf(written).map(readEntry).map((one) => [entryText(one), one]));
+    const entries = new Map(
+      listOf(written)
+        .map(readEntry)
+        .map((one) => [entryText(one), one]),
+    );
     return entries.size === 0 ? undefined : [...entries.values()];
   },
   write: (entries) => entries.map(writtenEntry),

@@ -18,7 +18,7 @@ import { walk } from '../../../src/shared/doctor/paths/walk.js';
 import { repairOf } from '../../../src/shared/doctor/repairs/index.js';
 import { parseReport } from '../../../src/shared/doctor/report.js';
 import { NO_LOGIN } from '../../../src/shared/live/evidence.js';
-import { mapReading } from '../../../src/shared/reading.js';
+import { mapReading, visibleIn } from '../../../src/shared/reading.js';
 import { english } from '../../../src/shared/text/index.js';
 import { faultsOf } from '../../incidents/verdict.js';
 
@@ -95,6 +95,23 @@ it('names a private port that does not admit the caller', () => {
   expect(english(findings.find(({ code }) => code === 'instance-blocked')?.message ?? '')).toMatch(
     /port \d+ is private on .*203\.0\.113\.1/,
   );
+});
+
+it('does not blame a private port that admits the caller through from', () => {
+  const { paths, ...rest } = evidenceOf('instances');
+  const from = paths.hosts.flatMap(({ setup }) => visibleIn(setup)?.addresses ?? []);
+  const rules = { ports: ['1024-65535'], admitted: ['203.0.113.1'], bridges: [], closesRoutes: true };
+  const causeWith = (port: string): string => {
+    const privatePorts = [{ ...rules, openings: [{ port, from }] }];
+    const hosts = paths.hosts.map(({ name, setup }) => ({
+      name,
+      setup: mapReading(setup, (host) => ({ ...host, privatePorts })),
+    }));
+    const { findings } = evaluate({ ...rest, paths: { ...paths, hosts } });
+    return english(findings.find(({ code }) => code === 'instance-blocked')?.message ?? '');
+  };
+  expect(causeWith('65535')).toContain('is private on');
+  expect(causeWith('1024-65535')).toContain('a firewall rule blocks it');
 });
 
 it('mutes a blocked instance only while no application is known to need it', () => {

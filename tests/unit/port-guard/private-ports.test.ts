@@ -11,6 +11,7 @@ import { changeCount, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
 import { readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
+import type { Opening } from '../../../src/shared/topology/private-ports.js';
 import { fromTemplate } from '../../../src/shared/topology/templates.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { bareFacts } from '../plan/fixture.js';
@@ -62,6 +63,17 @@ function applied(found: Partial<PrivatePortFacts> = {}): Facts {
   );
 }
 
+const withChangedScript = (facts: Facts): Facts =>
+  onEach(facts, (host) => ({
+    ...host,
+    workdir: {
+      ...host.workdir,
+      files: host.workdir.files.map((file) =>
+        file.path === places.script ? { ...file, sha256: 'other' } : file,
+      ),
+    },
+  }));
+
 /** Returns the values of a list in each script that a plan writes on a host. */
 const written = (plan: Plan, list: string, on = 'docker01'): string[] =>
   plan.steps.flatMap(({ host, action }) =>
@@ -89,7 +101,38 @@ describe('in a document', () => {
     expect(readTopology(serialiseTopology(topology ?? open)).topology).toEqual(topology);
   });
 
+  it('admit outside addresses, which are written as firewalls print them', () => {
+    const { topology } = read(
+      '[consul, { port: 5432, from: [192.0.2.50/32, "2001:DB8:0::/64", 192.0.2.50] }]',
+    );
+    expect(topology?.privatePorts).toEqual([
+      'consul',
+      { port: '5432', from: ['192.0.2.50', '2001:db8::/64'] },
+    ]);
+    expect(readTopology(serialiseTopology(topology ?? open)).topology).toEqual(topology);
+  });
+
   it.each([
+    ...['consul', '8301', '8500', '8000-9000', '0', '[80]'].map((port) => [
+      `{ port: ${port}, from: [192.0.2.50] }`,
+      'bad-private-port',
+    ]),
+    ...[
+      '[]',
+      '192.0.2.50',
+      '[backup]',
+      '[0.0.0.0/0]',
+      '["::/0"]',
+      '[0.0.0.0]',
+      '[224.0.0.1]',
+      '["fe80::1%eth0"]',
+      '["192.0.2.50; id"]',
+      '[null]',
+    ].map((from) => [`{ port: 5432, from: ${from} }`, 'bad-private-port']),
+    ['{ port: 5432 }', 'bad-private-port'],
+    ['{ port: 5432, from: [192.0.2.50], protocol: tcp }', 'bad-private-port'],
+    ['{ port: 5432, from: [192.0.2.50/24] }', 'bad-network'],
+    ['{ port: 22, from: [192.0.2.50] }', 'private-ssh-port'],
     ...['0', '65536', '9-1', '80/tcp', '"80:80"', 'redis', '1.5', 'null', '"1; id"'].map((entry) => [
       entry,
       'bad-private-port',
@@ -210,8 +253,82 @@ describe('in a plan', () => {
     ]);
   });
 
+  it('admit the address from which a member’s containers send, if the member has it', () => {
+    const first = { interface: 'wg0', address: '10.8.0.9', private: true };
+    const facts = onEach(applied({ containerSources: [first.address, '10.8.0.66'] }), (host) =>
+      host.host === 'docker02' ? { ...host, addresses: [...host.addresses, first] } : host,
+    );
+    expect(written(planApply(closed, facts), 'admitted')).toEqual(['10.8.0.9 192.0.2.1 192.0.2.2 192.0.2.3']);
+  });
+
+  it('know the other addresses of the members only on a host that masquerades', () => {
+    const others = [
+      { interface: 'eth0', address: '198.51.100.7', private: false },
+      { interface: 'eth0', address: '2001:db8::7', private: false },
+      { interface: 'docker0', address: '172.17.0.1', private: true },
+    ];
+    const factsWith = (found: Partial<PrivatePortFacts>) =>
+      onEach(applied(found), (host) =>
+        host.host === 'docker02' ? { ...host, addresses: [...host.addresses, ...others] } : host,
+      );
+    expect(changeCount(planApply(closed, factsWith({})))).toBe(0);
+    const plan = planApply(closed, factsWith({ masquerades: [4] }));
+    expect(written(plan, 'also_at')).toEqual(['198.51.100.7']);
+    expect(written(plan, 'admitted')).toEqual([RULES.admitted.join(' ')]);
+  });
+
+  describe('with from', () => {
+    const backup = { port: '6379', from: ['192.0.2.50'] };
+    const admitting = (...entries: Opening[]): Topology => ({
+      ...open,
+      privatePorts: ['consul', ...entries],
+    });
+    const having = (...openings: Opening[]) => applied({ installed: { ...RULES, api: false, openings } });
+
+    it('add up, and are confirmed with what listens there', () => {
+      const plan = planApply(admitting(backup, { port: '6379', from: ['2001:db8::/64'] }), applied(REDIS));
+      expect(written(plan, 'openings')).toEqual(['6379=192.0.2.50 6379=2001:db8::/64']);
+      expect(written(plan, 'user_ports')).toEqual(['6379']);
+      expect(issuesOf(plan)).toEqual(['confirm private-from']);
+      expect(english(plan.issues.find(({ code }) => code === 'private-from')?.message ?? '')).toMatch(
+        /192\.0\.2\.50, 2001:db8::\/64 at port 6379, which leads to redis \(6379\)$/,
+      );
+      expect(stepsOfKind(plan, 'private-trial', 'container-restart', 'container-replace')).toEqual([]);
+    });
+
+    // biome-ignore format: one case per line
+    it.each<[string, Topology, Opening, string[]]>([
+      ['nothing for the same entry', admitting(backup), backup, []],
+      ['a wider network', admitting({ ...backup, from: ['192.0.2.48/29'] }), backup, ['confirm private-from']],
+      ['a narrower network', admitting(backup), { ...backup, from: ['192.0.2.48/29'] }, ['warning private-from-ends']],
+      ['a wider range', admitting({ ...backup, port: '6379-6380' }), backup, ['confirm private-from']],
+      ['a removed address', closed, backup, ['warning private-from-ends']],
+      ['nothing for an unused port that opens', admitting(), backup, []],
+    ])('report %s', (_, topology, had, expected) => {
+      expect(issuesOf(planApply(topology, having(had)))).toEqual(expected);
+    });
+
+    it('are named by drift', () => {
+      const [step] = stepsOfKind(planApply(closed, withChangedScript(having(backup))), 'api-guard');
+      expect(english(step?.before ?? '')).toBe('still admitted: 192.0.2.50 (6379)');
+    });
+
+    it('are in the exports', () => {
+      const files = exportTopology(admitting(backup), 'scripts').filter(({ path }) =>
+        path.includes('docker01/'),
+      );
+      const text = files.map(({ content }) => content).join();
+      expect(text).toMatch(/^openings='?6379=192\.0\.2\.50/m);
+      expect(text).toContain('Port 6379 is also open to `192.0.2.50`.');
+    });
+  });
+
   const consulOnly = { ...open, privatePorts: ['consul'] };
   const running = deployed(open);
+  const ownNetworks = RULES.admitted.map((address) => `${address}/32`);
+  const chosenFrom = (among: string) => ({
+    published: [{ container: 'redis', ports: ['6379'], chosen: [{ port: 6379, among }] }],
+  });
   const sshd = { protocol: 'tcp', address: '0.0.0.0', port: 6379, process: 'sshd' } as const;
   const withStranger = withAgents(running, (agent) =>
     agent.members === undefined
@@ -233,6 +350,14 @@ describe('in a plan', () => {
     ['no systemd, for Consul alone', consulOnly, withGuard(running, {}, { systemd: false }), ['note private-unguarded']],
     ['networks', { ...closed, networks: ['192.0.2.0/24'] }, withGuard(running), ['confirm private-networks']],
     ['networks, for Consul alone', { ...consulOnly, networks: ['192.0.2.0/24'] }, withGuard(running), []],
+    ['a single outside address', { ...closed, networks: [...ownNetworks, '192.0.2.50/32'] }, applied(), ['confirm private-networks']],
+    ['no member’s own address', { ...closed, networks: ownNetworks }, withGuard(running), []],
+    ['a gateway with the rules of an earlier release', closed, applied({ masquerades: [4], isOlder: true }), ['confirm private-gateway']],
+    ['a gateway that gets its first rules', closed, withGuard(running, { masquerades: [4] }), ['confirm private-gateway']],
+    ['no gateway that has its rules', closed, applied({ masquerades: [4] }), []],
+    ['no gateway of a new cluster', closed, withGuard(bareFacts(closed), { masquerades: [4] }), []],
+    ['a port that Docker chose', closed, applied(chosenFrom('6379-6380')), ['warning private-chosen']],
+    ['no port that Docker chooses from private ones', closed, applied(chosenFrom('6379')), []],
     ['a firewall that flushes the rules', closed, flushed, ['warning api-reload-gap']],
     ['a member that the document lacks', closed, withGuard(withStranger), ['blocker private-cut-off']],
     ['that Consul’s ports open', { ...open, privatePorts: ['6379'] }, applied(), ['confirm private-opened']],

@@ -1,65 +1,119 @@
 /** Reads the private ports that a host has, and what uses them. */
 
 import type Docker from 'dockerode';
-import { PRIVATE_LISTS } from '../../../shared/capabilities/port-guard/desired/guard.js';
+import { PRIVATE_LISTS, RULES_VERSION } from '../../../shared/capabilities/port-guard/desired/guard.js';
 import { cleanField } from '../../../shared/clean.js';
+import { groupBy } from '../../../shared/group-by.js';
 import type { PrivatePortFacts } from '../../../shared/plan/capability-data/port-guard.js';
 import { GATEWAY_BRIDGE } from '../../../shared/shell/bridge-rules.js';
 import { allNodes, wanAddress } from '../../../shared/topology/create.js';
 import { defined } from '../../../shared/values/defined.js';
-import { canonicalNetwork, isIpAddress, portRange } from '../../../shared/values/index.js';
+import {
+  canonicalAddress,
+  canonicalNetwork,
+  isIpAddress,
+  portRange,
+  subtractPorts,
+} from '../../../shared/values/index.js';
 import type { Engine } from '../../engine/preflight/docker.js';
 import { nameOf } from '../../host/docker/name.js';
 import { type Sections, sections } from '../../host/script-sections.js';
 import { eachContainer } from '../../probes/container/each-container.js';
+import { containerSourceOn } from '../../probes/container-source.js';
+import { MASQUERADE_SCRIPT, parseMasquerade } from '../../probes/masquerade.js';
+import { parseSources } from '../../probes/network.js';
 import { namedBridges } from '../../probes/own-host.js';
+import { PRIVATE_PORTS_SCRIPT, parsePrivatePorts } from '../../probes/private-ports.js';
 import { readSshLogin } from '../../probes/ssh-port.js';
 import { parseTunnels, TUNNELS_SCRIPT } from '../../probes/tunnels.js';
 import type { InspectedHost } from '../contract.js';
 
-const LISTS = Object.values(PRIVATE_LISTS);
+const LISTS = [...Object.values(PRIVATE_LISTS), 'openings'];
 
 /**
- * Read-only lines that follow the guard's functions. They take the values from the host's script, $3, and do not run it. The script of an
- * earlier release has no `dhcpv6_port`, and its rules are complete without that one.
+ * Read-only lines that follow the guard's functions. They take the values from the host's script, $3, and do not run it. These functions
+ * cannot compare the rules of an earlier release, which are therefore listed.
  */
 export const PRIVATE_SCRIPT = `script=$3
 value_of() { sed -n "/^$1=/{ s/^[^=]*=//; s/'//g; p; q; }" "$script" 2>/dev/null; }
 admitted=$(value_of admitted)
 if [ -n "$admitted" ]; then
-  consul_ports=$(value_of consul_ports) user_ports=$(value_of user_ports) named_bridges=$(value_of named_bridges)
-  dhcpv6_port=$(value_of dhcpv6_port)
-${LISTS.map((name) => `  lines ${name} "$${name}"`).join('\n')}
+${LISTS.map((name) => `  ${name}=$(value_of ${name}); lines ${name} "$${name}"`).join('\n')}
   lines guards_api "$(value_of guards_api)"
   owner=$(value_of private)
   [ "$owner" = "$private" ] || lines owner "$owner"
-  if ! has_private_ports || private_is_set; then echo private=set; fi
+  if [ "$(value_of rules_version)" != ${RULES_VERSION} ]; then
+    echo older=yes
+    ${PRIVATE_PORTS_SCRIPT}
+  elif ! has_private_ports || private_is_set; then
+    echo private=set
+  fi
 fi
 lists_mangle() { "$1" -w -t mangle -S INPUT >/dev/null 2>&1; }
 if [ "$(id -u)" = 0 ] && ! nft list tables >/dev/null 2>&1 && ! each_family lists_mangle; then echo private=impossible; fi
+${MASQUERADE_SCRIPT}
 `;
 
 const isPorts = (entry: string): boolean => portRange(entry) !== undefined;
 const isSource = (entry: string): boolean => isIpAddress(entry) || canonicalNetwork(entry) !== undefined;
 const isInterface = (name: string): boolean => /^\w[\w.-]{0,14}$/.test(name);
 
+const isOpening = (entry: string): boolean => {
+  const [port = '', source = '', ...more] = entry.split('=');
+  return isPorts(port) && isSource(source) && more.length === 0;
+};
+
 /** A plan writes some of these values back, so it takes only those that Raftyard could have written. */
-function scriptFacts(all: Sections): Pick<PrivatePortFacts, 'installed' | 'foreign'> {
+function scriptFacts(all: Sections): Pick<PrivatePortFacts, 'installed' | 'isOlder' | 'foreign'> {
   const listOf = (name: string, isValid: (entry: string) => boolean): string[] =>
     (all.get(name)?.[0] ?? '').split(' ').filter(isValid);
   if (!all.has(PRIVATE_LISTS.admitted)) return {};
   const ports = listOf(PRIVATE_LISTS.ports, isPorts);
   const cluster = /_(\w{8})$/.exec(all.get('owner')?.[0] ?? '')?.[1];
   if (cluster !== undefined) return ports.length === 0 ? {} : { foreign: { cluster, ports } };
+  const alsoAt = listOf(PRIVATE_LISTS.alsoAt, isIpAddress);
+  const openings = [...groupBy(listOf('openings', isOpening), (entry) => entry.replace(/=.*/, ''))].map(
+    ([port, own]) => ({ port, from: own.map((entry) => entry.replace(/.*=/, '')) }),
+  );
   return {
+    ...(all.has('older') && { isOlder: true }),
     installed: {
       api: all.has('guards_api'),
       consul: listOf(PRIVATE_LISTS.consul, isPorts),
       ports,
       admitted: listOf(PRIVATE_LISTS.admitted, isSource),
       bridges: listOf(PRIVATE_LISTS.bridges, isInterface),
+      ...(openings.length > 0 && { openings }),
+      ...(alsoAt.length > 0 && { alsoAt }),
     },
   };
+}
+
+function stateOf(
+  all: Sections,
+  { installed, isOlder }: ReturnType<typeof scriptFacts>,
+): PrivatePortFacts['state'] {
+  const state = all.get('private')?.at(-1);
+  if (state === 'set' || state === 'impossible') return state;
+  if (installed === undefined || !isOlder) return 'missing';
+  const wanted = [...installed.consul, ...installed.ports];
+  return parsePrivatePorts(all)?.some(({ ports }) => subtractPorts(wanted, ports).length === 0)
+    ? 'set'
+    : 'missing';
+}
+
+/** Returns the addresses that Docker gives to packets for the other members, apart from those that the host's own packets have. */
+function containerSourcesOf({ topology, output }: InspectedHost): string[] {
+  const routes = output.get('route') ?? [];
+  const members = new Set(allNodes(topology).map(({ host }) => canonicalAddress(host.advertise)));
+  const sourceOn = containerSourceOn(output);
+  const found = routes.flatMap((route) =>
+    [...parseSources([route])].flatMap(([towards, own]) => {
+      const source = members.has(towards) ? sourceOn(route, towards) : undefined;
+      return source === undefined || source === canonicalAddress(own) ? [] : source;
+    }),
+  );
+  return [...new Set(found)];
 }
 
 /** Docker lists the ports of running containers only, so the others are inspected. */
@@ -139,10 +193,14 @@ export async function privatePortFacts(
     wantsPorts ? waysIn(inspection) : undefined,
     hasPorts && engine !== undefined ? publishedOn(engine) : undefined,
   ]);
-  const state = all.get('private')?.at(-1);
+  const own = inspection.facts.addresses.map(({ address }) => address);
+  const masquerades = parseMasquerade(all, namedBridges(networks), own) ?? [];
+  const containerSources = containerSourcesOf(inspection);
   return {
     ...script,
-    state: state === 'set' || state === 'impossible' ? state : 'missing',
+    state: stateOf(all, script),
+    ...(masquerades.length > 0 && { masquerades }),
+    ...(containerSources.length > 0 && { containerSources }),
     bridges: namedBridges(networks.filter(({ Name }) => Name !== 'bridge')).filter(
       (name) => name !== GATEWAY_BRIDGE && isInterface(name),
     ),

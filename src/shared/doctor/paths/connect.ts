@@ -107,7 +107,17 @@ function keptPrivate(net: Network, from: Space, home: HostSetup, to: Place): Pro
     return problemAt(home, 'instance-blocked', message, {
       next: msg`The container has an address of its own. Move it to a bridge network, or add that address to networks.`,
     });
-  const next = msg`If ${from.host.name} should reach it, give that host a node in the document, and apply it${suggest('apply')}. That also admits new addresses and bridges.`;
+  const source = from.host.containerSources?.find(({ network }) => insideOf([network])(to.address))?.address;
+  if (hostReaches && from.host !== home && source !== undefined && rulesAgainst([rules], to.port, [source]))
+    return problemAt(
+      home,
+      'instance-blocked',
+      msg`${message}, but the containers of ${from.host.name} send from ${source}`,
+      {
+        next: msg`Apply the document, which admits that address${suggest('apply')}.`,
+      },
+    );
+  const next = msg`If ${from.host.name} should reach it, give that host a node in the document, and apply it${suggest('apply')}. That also admits new addresses and bridges. To admit it to this port alone, list its address under from in privatePorts.`;
   if (from.host !== home && rulesAgainst([rules], to.port, from.host.addresses) !== undefined)
     return problemAt(home, 'instance-blocked', message, { next });
   return undefined;

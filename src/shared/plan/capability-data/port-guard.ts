@@ -25,6 +25,12 @@ export interface PrivatePortFacts {
   readonly installed?: PrivateRules & { readonly api: boolean };
   /** `set`: the rules of that script are in force. */
   readonly state: 'set' | 'missing' | 'impossible';
+  /** The script is that of an earlier release, whose rules let a gateway's neighbors through. */
+  readonly isOlder?: true;
+  /** The IP versions in which the host masquerades for other machines; absent if it does not. */
+  readonly masquerades?: readonly (4 | 6)[];
+  /** The addresses from which the host's containers reach the other members, if the host itself sends from others. */
+  readonly containerSources?: readonly string[];
   /** Present instead of `installed` if another cluster has left the script. `cluster` is the beginning of its ID. */
   readonly foreign?: { readonly cluster: string; readonly ports: readonly string[] };
   /** Docker's bridges that have a name of their own, apart from the default one. */
@@ -36,7 +42,14 @@ export interface PrivatePortFacts {
   /** Read only for a user's ports; absent if the host has none. */
   readonly tunnels?: readonly Tunnel[];
   /** The ports that containers publish, also stopped ones; read only for a user's ports. */
-  readonly published?: readonly { readonly container: string; readonly ports: readonly string[] }[];
+  readonly published?: readonly Published[];
+}
+
+export interface Published {
+  readonly container: string;
+  readonly ports: readonly string[];
+  /** The present ports that Docker chose, each with the range from which it chooses at the next start. */
+  readonly chosen?: readonly { readonly port: number; readonly among: string }[];
 }
 
 export interface Tunnel {
@@ -100,7 +113,11 @@ export type PortGuardIssueCode =
   | 'api-reload-gap'
   | 'api-unguarded'
   | 'api-version'
+  | 'private-chosen'
   | 'private-cut-off'
+  | 'private-from'
+  | 'private-from-ends'
+  | 'private-gateway'
   | 'private-kept'
   | 'private-networks'
   | 'private-opened'

@@ -19,6 +19,7 @@ import { isIpAddress, isLoopback } from '../../../../shared/values/index.js';
 import { nameOf } from '../../../host/docker/name.js';
 import { LINES_FUNCTION, type Sections, sections } from '../../../host/script-sections.js';
 import type { HostConnection } from '../../../host/types.js';
+import { containerSources } from '../../../probes/container-source.js';
 import {
   ADDRESSES_SCRIPT,
   LISTENERS_SCRIPT,
@@ -67,6 +68,7 @@ ${ADDRESSES_SCRIPT}
 (${LISTENERS_SCRIPT})
 lines rule "$({ iptables -w 1 -t nat -S; iptables -w 1 -S; } 2>/dev/null | grep -E -m 200 -- '--dport 53 |-j (DROP|REJECT)')"
 ${PRIVATE_PORTS_SCRIPT}
+lines route "$({ ip -o -4 route show table all; ip -o -6 route show table all; } 2>/dev/null | grep -E -m 200 '^(default|[0-9a-f.:/]+) .*dev ')"
 show daemon . /etc/docker/daemon.json
 files=/etc/resolv.conf
 for pid; do
@@ -282,6 +284,7 @@ function hostSetup(
       .filter((rule) => /-j (DROP|REJECT)/.test(rule) && !rule.includes('DOCKER-ISOLATION'))
       .map((text) => ({ text })),
     ...(privatePorts.length > 0 && { privatePorts }),
+    containerSources: containerSources(all),
     dockerDns: [...daemon.split(/[\s",]+/), ...flags].filter(isIpAddress),
     containers: containers.map((info) => ({
       ...containerSetup(info, containers, all, domains),

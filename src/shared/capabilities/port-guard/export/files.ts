@@ -55,8 +55,13 @@ function privateNotes({ privatePorts }: DesiredNode): string[] {
   if (privatePorts === undefined) return [];
   const ports = [...privatePorts.consul, ...privatePorts.ports].join(', ');
   const admitted = firstOf(privatePorts.admitted.map(code)).map(english).join(', ');
+  const openings = (privatePorts.openings ?? []).map(({ port, from }) => {
+    const sources = from.map(code).join(', ');
+    return `Port ${port} is also open to ${sources}. 端口 ${port} 还向 ${sources} 开放。`;
+  });
   return [
     `The service keeps the ports ${ports} private: only this host, its containers and ${admitted} can connect to them. If a host sends from another address, or a Docker bridge has a name of its own, use ${code('raftyard apply')}, which finds these. Before you add a host, update the others from a new export. 该服务使端口 ${ports} 保持私有：只有本机、本机的容器以及上述地址可以连接。如果某台主机使用其他源地址，或某个 Docker 网桥有自定义名称，请使用 ${code('raftyard apply')}，它会自动识别。添加主机之前，请先用新的导出文件更新其他主机。`,
+    ...openings,
   ];
 }
 

@@ -4,9 +4,10 @@ import type { Lane, PlanBuilder } from '../../../plan/builder.js';
 import { type Draft, nodeWorkOf } from '../../../plan/draft.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import { firstOf, msg } from '../../../text/index.js';
+import { overlapsPorts } from '../../../values/index.js';
 import { guardLayout, removalCommands } from '../desired/guard.js';
 import { bridgeOf } from './need.js';
-import { usersOf } from './private-issues.js';
+import { usersOf } from './port-users.js';
 import { clusterAddresses, installedOn, notAdmitted, withAdmitted } from './private-rules.js';
 import { addGuard, addGuardRemoval, outdatedFiles } from './steps.js';
 import { effectOf } from './wording.js';
@@ -56,10 +57,11 @@ export function removeGuard(lane: Lane, facts: ReachableFacts): void {
     return;
   }
   const { api, ...rules } = installed;
+  const openings = (rules.openings ?? []).filter(({ port }) => overlapsPorts(port, ports));
   const settings = {
     bridge: bridgeOf({ node, facts }),
     api: false,
-    private: { ...rules, consul: [], ports },
+    private: { ...rules, consul: [], ports, openings },
   };
   if (outdatedFiles(lane, facts, settings).length > 0)
     addGuard(lane, facts, settings, { before: effectOf({ api, private: rules }) });

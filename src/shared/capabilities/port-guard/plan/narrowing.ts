@@ -86,6 +86,14 @@ function peerFinder(draft: Draft): (work: NodeWork) => TrialAction['peers'] {
   };
 }
 
+/** Returns the part of the rules that can cut off a member. */
+const tried = ({ consul, admitted, bridges }: PrivateRules): PrivateRules => ({
+  consul,
+  ports: [],
+  admitted,
+  bridges,
+});
+
 function addTrial(lane: Lane, action: TrialAction, needs: readonly string[]): void {
   lane.add(action, {
     title: msg`Try Consul’s private ports on ${lane.node.host}`,
@@ -125,10 +133,14 @@ export function addNarrowing(
     if (equal(settings, first)) return undefined;
     const lane = builder.lane(work.node);
     const rules = settings.private;
-    if (rules !== undefined && rules.consul.length > 0 && !equal(rules, first.private))
+    if (
+      rules !== undefined &&
+      rules.consul.length > 0 &&
+      !equal(tried(rules), first.private && tried(first.private))
+    )
       addTrial(
         lane,
-        { kind: 'private-trial', bridge: last.bridge, rules: { ...rules, ports: [] }, peers: peersOf(work) },
+        { kind: 'private-trial', bridge: last.bridge, rules: tried(rules), peers: peersOf(work) },
         needs,
       );
     return addGuard(lane, work.facts, settings, { before: differenceOf(first, settings), needs });

@@ -1,38 +1,19 @@
 /** Issues of `privatePorts` on a host. Pure. */
 
 import type { PrivateRules } from '../../../desired/types.js';
-import type { ListenerFacts, ReachableFacts } from '../../../plan/facts.js';
+import type { ReachableFacts } from '../../../plan/facts.js';
 import type { PlanIssue } from '../../../plan/types.js';
 import { isGeneratedBridge } from '../../../shell/bridge-rules.js';
 import { firstOf, type Message, msg } from '../../../text/index.js';
-import { coversPort, isLoopback, isPrivateAddress, subtractPorts } from '../../../values/index.js';
+import { coversPort, isPrivateAddress, subtractPorts } from '../../../values/index.js';
 import type { PlannedHost } from '../../contract/plan.js';
-import { DHCPV6_CLIENT_PORT, guardLayout, removalCommands, WATCH_SECONDS } from '../desired/guard.js';
+import { guardLayout, removalCommands, WATCH_SECONDS } from '../desired/guard.js';
+import { outsiderIssues } from './outsider-issues.js';
+import { outward, SHOWN, usersOf } from './port-users.js';
 import { installedOn, lastRules, obstacleOn } from './private-rules.js';
 import { tunnelIssues } from './tunnel-issues.js';
 
 type Finding = Omit<PlanIssue, 'host'>;
-
-const SHOWN = 10;
-
-const outward = ({ listeners }: ReachableFacts): ListenerFacts[] =>
-  listeners.filter(({ address }) => !isLoopback(address));
-
-/** Returns the containers and programs that use some of these ports, each with its port. The agent and DHCPv6 do not count. */
-export function usersOf(facts: ReachableFacts, entries: readonly string[]): string[] {
-  const overlaps = (entry: string): boolean => subtractPorts([entry], entries).join() !== entry;
-  const containers = (facts.containerApi?.private?.published ?? []).flatMap(({ container, ports }) =>
-    ports.filter(overlaps).map((port) => `${container} (${port})`),
-  );
-  const programs = outward(facts)
-    .filter(({ protocol, port }) => protocol !== 'udp' || port !== DHCPV6_CLIENT_PORT)
-    .filter(
-      ({ port, process = '' }) =>
-        coversPort(entries, port) && !['consul', 'docker-proxy', 'dockerd'].includes(process),
-    )
-    .map(({ port, process = '?' }) => `${process} (${port})`);
-  return [...new Set([...containers, ...programs])].sort();
-}
 
 /** The sockets of sshd on loopback only forward ports, such as those of X11 from 6010 on. */
 function sshPort(facts: ReachableFacts, entries: readonly string[]): Finding | undefined {
@@ -68,7 +49,12 @@ const unguarded = (ports: readonly string[], reason: Message): Finding =>
 /** Names what other machines can no longer reach. */
 function closing(facts: ReachableFacts, rules: PrivateRules): Finding | undefined {
   const { consul = [], ports = [] } = installedOn(facts) ?? {};
-  const users = usersOf(facts, subtractPorts([...rules.consul, ...rules.ports], [...consul, ...ports]));
+  // The confirmation of an opening names what uses its port.
+  const opened = (rules.openings ?? []).map(({ port }) => port);
+  const users = usersOf(
+    facts,
+    subtractPorts([...rules.consul, ...rules.ports], [...consul, ...ports, ...opened]),
+  );
   if (users.length === 0) return undefined;
   return {
     severity: 'warning',
@@ -91,18 +77,19 @@ function opening(facts: ReachableFacts, rules: PrivateRules | undefined): Findin
   };
 }
 
-function toNetworks(facts: ReachableFacts, { ports, admitted }: PrivateRules): Finding | undefined {
-  const networks = admitted.filter((one) => one.includes('/'));
-  const installed = installedOn(facts);
-  const isNew =
-    subtractPorts(ports, installed?.ports ?? []).length > 0 ||
-    networks.some((one) => !installed?.admitted.includes(one));
-  if (ports.length === 0 || networks.length === 0 || !isNew) return undefined;
+/** Docker chooses another port at a container's next start, which need not be private. */
+function chosenByDocker(facts: ReachableFacts, { ports }: PrivateRules): Finding | undefined {
+  const users = (facts.containerApi?.private?.published ?? []).flatMap(({ container, chosen = [] }) =>
+    chosen
+      .filter(({ port, among }) => coversPort(ports, port) && subtractPorts([among], ports).length > 0)
+      .map(({ port }) => `${container} (${port})`),
+  );
+  if (users.length === 0) return undefined;
   return {
-    severity: 'confirm',
-    code: 'private-networks',
-    message: msg`Every machine in ${networks} can reach these private ports: ${ports}`,
-    hint: msg`To admit only the cluster’s hosts, remove networks from the document.`,
+    severity: 'warning',
+    code: 'private-chosen',
+    message: msg`Docker chose these ports, so they are private only until their containers restart: ${firstOf(users, SHOWN)}`,
+    hint: msg`Publish a fixed port, as in -p 5432:5432, and list that one.`,
   };
 }
 
@@ -158,7 +145,8 @@ function findings(input: PlannedHost): readonly (Finding | undefined)[] {
     sshPort(facts, [...rules.consul, ...rules.ports]) ?? closing(facts, rules),
     ...tunnelIssues(input),
     opening(facts, rules),
-    toNetworks(facts, rules),
+    ...outsiderIssues(input, rules),
+    chosenByDocker(facts, rules),
     routed(facts, rules, wanted.bridge),
     lostAtReload(facts, rules),
   ];

@@ -7,6 +7,8 @@ import { type Message, msg } from '../../../text/index.js';
 import {
   canonicalAddress,
   insideOf,
+  ipFamily,
+  isGuestInterface,
   isIpAddress,
   isPrivateAddress,
   sameAddress,
@@ -26,7 +28,7 @@ export const withAdmitted = (admitted: readonly string[], more: readonly string[
   [...new Set([...admitted, ...notAdmitted(more, admitted)])].sort();
 
 /**
- * Returns a host's SSH address and the addresses from which it reaches the others, if its own interfaces have them. An SSH gateway or a
+ * Returns a host's SSH address and the addresses from which it and its containers reach the others, if its own interfaces have them. An SSH gateway or a
  * forwarded port may belong to anyone.
  */
 function verifiedAddresses(
@@ -38,7 +40,7 @@ function verifiedAddresses(
   const sources = Object.entries(facts.sourceTowards).flatMap(([peer, source]) =>
     peers.has(peer) ? source : [],
   );
-  return [...new Set([login, ...sources])]
+  return [...new Set([login, ...sources, ...(facts.containerApi?.private?.containerSources ?? [])])]
     .map(canonicalAddress)
     .filter((one) => isIpAddress(one) && own.has(one));
 }
@@ -60,6 +62,29 @@ const admittedOf = oncePer((all: Facts) =>
 /** Returns the addresses and networks of the cluster. */
 export const clusterAddresses = ({ members, admitted }: DesiredPrivatePorts, all: Facts): readonly string[] =>
   admittedOf(all)(members)(admitted);
+
+/** Returns the addresses on the interfaces of these members, without those of their containers' bridges. */
+export const interfaceAddresses = (members: DesiredPrivatePorts['members'], all: Facts): string[] =>
+  members.flatMap(({ host }) => {
+    const facts = all[host];
+    if (facts?.reachable !== true) return [];
+    const named = [facts.containerApi?.bridge?.interface, ...(facts.containerApi?.private?.bridges ?? [])];
+    return facts.addresses
+      .filter((one) => !isGuestInterface(one.interface) && !named.includes(one.interface))
+      .map(({ address }) => canonicalAddress(address));
+  });
+
+/** A member takes a masqueraded packet at any of its addresses. Only a gateway's rules list them, because they change more often. */
+function furtherTargets({ node, facts, all }: PlannedHost, admitted: readonly string[]): string[] {
+  const { masquerades } = facts.containerApi?.private ?? {};
+  if (masquerades === undefined) return [];
+  const others = (node.privatePorts?.members ?? []).filter(({ host }) => host !== node.host);
+  const addresses = interfaceAddresses(others, all).filter((one) => masquerades.includes(ipFamily(one) ?? 4));
+  return withAdmitted([], notAdmitted(addresses, admitted));
+}
+
+const withTargets = (rules: PrivateRules, alsoAt: readonly string[]): PrivateRules =>
+  alsoAt.length === 0 ? rules : { ...rules, alsoAt };
 
 /** Returns whether other machines are on an interface too, so that it cannot stand for the host's containers. */
 const leadsOutside = ({ node, facts }: OnHost, name: string): boolean =>
@@ -89,9 +114,10 @@ export function lastRules(input: PlannedHost): PrivateRules | undefined {
   const had = installedOn(facts)?.admitted ?? [];
   const stuck = membership.stuck.map(({ address }) => canonicalAddress(address));
   const lacking = new Set(notAdmitted(stuck, had));
-  return {
+  const rules = {
     consul: wanted.consul,
     ports: wanted.ports,
+    ...(wanted.openings && { openings: wanted.openings }),
     // A former node that the plan cannot remove stays admitted.
     admitted: withAdmitted(
       clusterAddresses(wanted, all),
@@ -99,10 +125,11 @@ export function lastRules(input: PlannedHost): PrivateRules | undefined {
     ),
     bridges: (facts.containerApi?.private?.bridges ?? []).filter((name) => !leadsOutside(input, name)),
   };
+  return withTargets(rules, furtherTargets(input, rules.admitted));
 }
 
 /** Returns whether a host has an agent, which other members may already reach from any address. */
-const hasAgent = ({ containers, listeners }: ReachableFacts): boolean =>
+export const hasAgent = ({ containers, listeners }: ReachableFacts): boolean =>
   containers.length > 0 || listeners.some(({ port }) => port === 8301);
 
 /** Returns the rules that cut off no member: they admit the old addresses too, and close the agent's ports only before its first start. */
@@ -111,9 +138,10 @@ export function firstRules({ facts, membership }: PlannedHost, last: PrivateRule
   const leaving = membership.leaving.flatMap(({ address, alive }) =>
     alive ? canonicalAddress(address) : [],
   );
-  return {
+  const rules = {
     ...last,
     consul: hasAgent(facts) ? last.consul.filter((entry) => installed?.consul.includes(entry)) : last.consul,
     admitted: withAdmitted(last.admitted, [...(installed?.admitted ?? []), ...leaving]),
   };
+  return withTargets(rules, withAdmitted(last.alsoAt ?? [], installed?.alsoAt ?? []));
 }

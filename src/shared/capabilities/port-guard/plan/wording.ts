@@ -15,6 +15,11 @@ const portsOf = (rules: GuardSettings['private']): string[] => [
   ...(rules?.ports ?? []),
 ];
 
+const sourcesOf = (rules: GuardSettings['private']): string[] => [
+  ...(rules?.admitted ?? []),
+  ...(rules?.openings ?? []).flatMap(({ port, from }) => from.map((one) => `${one} (${port})`)),
+];
+
 const without = (all: readonly string[], others: readonly string[]): string[] =>
   all.filter((one) => !others.includes(one));
 
@@ -26,7 +31,12 @@ export function effectOf({ api, private: rules }: Omit<GuardSettings, 'bridge'>)
   const ports = portsOf(rules);
   if (rules === undefined || ports.length === 0) return api ? API_GUARDED : msg`no port is private`;
   const closed = msg`only this host, its containers and ${firstOf(rules.admitted)} reach the ports ${ports}`;
-  return api ? msg`${joinReasons([closed, API_GUARDED])}` : closed;
+  const parts = [
+    closed,
+    ...(rules.openings ?? []).map(({ port, from }) => msg`port ${port} is also open to ${from}`),
+    ...(api ? [API_GUARDED] : []),
+  ];
+  return parts.length === 1 ? closed : msg`${joinReasons(parts)}`;
 }
 
 /** Returns what a guard does otherwise than a wanted one. */
@@ -36,7 +46,7 @@ export function differenceOf(
   ifNone = effectOf(had),
 ): Message {
   const [from, to] = [portsOf(had.private), portsOf(wanted.private)];
-  const [admits, willAdmit] = [had.private?.admitted ?? [], wanted.private?.admitted ?? []];
+  const [admits, willAdmit] = [sourcesOf(had.private), sourcesOf(wanted.private)];
   const parts = [
     named(subtractPorts(to, from), (ports) => msg`not private: ${ports}`),
     named(subtractPorts(from, to), (ports) => msg`still private: ${ports}`),
@@ -61,7 +71,12 @@ export function stateOfGuard(facts: ReachableFacts, wanted: GuardSettings, isOut
   if (installed !== undefined) {
     const isUpdate =
       isOutdated && installed.api === wanted.api && equal(installed.bridges, wanted.private?.bridges);
-    const update = isUpdate ? msg`another version of the script keeps the ports private` : undefined;
+    const unguarded = without(wanted.private?.alsoAt ?? [], installed.alsoAt ?? []);
+    const [update = isUpdate ? msg`another version of the script keeps the ports private` : undefined] =
+      named(
+        unguarded,
+        (addresses) => msg`other machines can reach the private ports at ${addresses} through this host`,
+      );
     return differenceOf({ api: installed.api, private: installed }, wanted, update);
   }
   if (wanted.private !== undefined) return msg`no port is private`;
