@@ -155,12 +155,11 @@ export const privatePortsSetting: Setting<readonly PrivateEntry[] | undefined> =
   description:
     "[Ports](private-ports.md) that only the cluster's hosts and their containers can reach: a port of the hosts, a range such as `6000-6099`, or `consul` for the agents' RPC, gossip and DNS ports. `{ port: 5432, from: [192.0.2.50] }` also admits these addresses or networks.",
   field: {
-    control: 'lines',
-    numeric: true,
+    control: 'ports',
     onChange: 'none',
     label: msg`Private ports`,
     placeholder: 'consul\n5432\n6000-6099',
-    help: msg`One per line. Only the cluster’s hosts and their containers can reach these ports. The word consul stands for the agents’ own.`,
+    help: msg`One per line. Only the cluster’s hosts and their containers can reach these ports. The word consul stands for the agents’ own. To admit another machine, write 5432 from 192.0.2.50.`,
   },
   read(written) {
     const entries = new Map(

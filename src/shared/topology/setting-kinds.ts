@@ -77,7 +77,7 @@ export type Field = Declaration &
     | ({ readonly control: 'text'; readonly numeric?: true } & Pick<TextOptions, 'mono' | 'suggestions'>)
     | { readonly control: 'number'; readonly min: number; readonly max: number }
     | { readonly control: 'choice'; readonly choices: Readonly<Record<string, Choice>> }
-    | { readonly control: 'lines'; readonly numeric?: true }
+    | { readonly control: 'lines' | 'ports' }
     | { readonly control: 'switch' | 'yes-no' }
   );
 

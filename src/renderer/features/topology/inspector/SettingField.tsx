@@ -10,7 +10,15 @@ import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useDraft, write } from './edit.js';
 import { asList, asText, listToLines } from './fields.js';
-import { ChoiceField, LinesField, NumberField, SwitchField, TextField, useWritten } from './inputs.js';
+import {
+  ChoiceField,
+  LinesField,
+  NumberField,
+  PortsField,
+  SwitchField,
+  TextField,
+  useWritten,
+} from './inputs.js';
 import { Field, type FieldProps } from './Panel.js';
 import { SECTIONS, type SectionName, settingAt } from './settings.js';
 
@@ -79,14 +87,9 @@ export function SettingField({ path, notes = [] }: SettingFieldProps) {
         />
       );
     case 'lines':
-      return (
-        <LinesField
-          {...common}
-          numeric={field.numeric}
-          fallback={asList(fallback)}
-          placeholder={placeholder}
-        />
-      );
+      return <LinesField {...common} fallback={asList(fallback)} placeholder={placeholder} />;
+    case 'ports':
+      return <PortsField {...common} placeholder={placeholder} />;
     case 'choice':
       return (
         <ChoiceField

@@ -5,10 +5,11 @@ import { type CSSProperties, type ReactNode, useId } from 'react';
 import { writtenAt } from '../../../../shared/topology/index.js';
 import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
-import { useDraft, write } from './edit.js';
+import { rename, useDraft, write } from './edit.js';
 import { asList, asText, fieldKey, linesToList, linesToMeta, listToLines, metaToLines } from './fields.js';
 import styles from './inspector.module.css';
 import { Field, type FieldProps, Glossary, useNotes } from './Panel.js';
+import { linesToPorts, portsToLines, withPortLines } from './private-ports.js';
 import { useSetting } from './Section.js';
 import { Inherited } from './shared-ssh.js';
 
@@ -107,14 +108,12 @@ interface LinesFieldProps extends FieldProps {
   /** The list that applies while the document has none. */
   readonly fallback?: readonly string[];
   readonly placeholder?: string;
-  /** Whole numbers are written as numbers. */
-  readonly numeric?: true | undefined;
   /** Replaces writing to the path itself; undefined stands for an empty list. */
   readonly store?: (list: readonly string[] | undefined) => void;
 }
 
 /** Edits a list, one entry per line. */
-export function LinesField({ store, fallback = [], numeric, ...field }: LinesFieldProps) {
+export function LinesField({ store, fallback = [], ...field }: LinesFieldProps) {
   return (
     <TextareaField
       {...field}
@@ -126,10 +125,23 @@ export function LinesField({ store, fallback = [], numeric, ...field }: LinesFie
       commit={(lines) => {
         const list = linesToList(lines);
         const value = listToLines(list) === listToLines(fallback) ? undefined : list;
-        const typed = value?.map((line) => (numeric && /^[1-9]\d{0,8}$/.test(line) ? Number(line) : line));
-        if (store === undefined) write(field.path, typed);
+        if (store === undefined) write(field.path, value);
         else store(value);
       }}
+    />
+  );
+}
+
+/** Edits the private ports, one entry per line. */
+export function PortsField(field: FieldProps & { readonly placeholder: string }) {
+  return (
+    <TextareaField
+      {...field}
+      minRows={3}
+      maxRows={8}
+      value={portsToLines(useWritten(field.path))}
+      normalise={(lines) => portsToLines(linesToPorts(lines))}
+      commit={(lines) => rename(field.path, (text) => withPortLines(text, lines))}
     />
   );
 }
