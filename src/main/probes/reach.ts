@@ -1,17 +1,27 @@
-/** Finds out who can reach the services of a host. It sends nothing. */
+/** Reads what decides who can reach the containers and services of a host. It sends nothing. */
 
 import type Docker from 'dockerode';
 import { RaftyardError } from '../../shared/errors.js';
-import type { ListenerFacts, ReachableFacts } from '../../shared/plan/facts.js';
-import { type Entrance, reachOf, type ServiceReach } from '../../shared/probes/reach.js';
+import type { ReachableFacts } from '../../shared/plan/facts.js';
+import type { MemberFacts } from '../../shared/probes/members.js';
+import { type Entrance, type HostExposure, NO_MEMBERS, reachOf } from '../../shared/probes/reach.js';
 import { visibleIn } from '../../shared/reading.js';
 import { SEARCH_PATH } from '../../shared/shell/quote.js';
 import { msg } from '../../shared/text/index.js';
 import { isGuestInterface, isIpAddress, isLoopback, sameAddress } from '../../shared/values/index.js';
 import { LINES_FUNCTION, sections } from '../host/script-sections.js';
 import type { HostConnection } from '../host/types.js';
+import {
+  ENTRANCES_SCRIPT,
+  entrancesAt,
+  type HostPort,
+  isOnHostNetwork,
+  listeningPortsOf,
+  publishedPortsOf,
+} from './entrances.js';
+import { MASQUERADE_SCRIPT, parseMasquerade } from './masquerade.js';
 import { ADDRESSES_SCRIPT, LISTENERS_SCRIPT, parseAddresses, parseListeners } from './network.js';
-import { readFiltering } from './own-host.js';
+import { namedBridges, readFiltering } from './own-host.js';
 import { PRIVATE_PORTS_SCRIPT, parsePrivatePorts } from './private-ports.js';
 import type { RunScript } from './unprompted.js';
 
@@ -21,85 +31,84 @@ const DOCKER_MS = 10_000;
 const SCRIPT = `${SEARCH_PATH}
 ${LINES_FUNCTION}${ADDRESSES_SCRIPT}
 (${LISTENERS_SCRIPT})
+${ENTRANCES_SCRIPT}
 found=$(${PRIVATE_PORTS_SCRIPT})
 printf '%s\\ndone=yes\\n' "$found"
-case $found in private-unread*) echo file=unreadable ;; esac`;
+case $found in private-unread*) echo file=unreadable ;; esac
+`;
+
+const NEEDS_ROOT = '[ "$(id -u)" = 0 ] || echo file=unreadable\n';
 
 export const hasPublicAddress = (addresses: ReachableFacts['addresses']): boolean =>
   addresses.some((one) => !one.private && !isGuestInterface(one.interface));
 
-/** Returns the interfaces of the bridge networks that a container is on. */
-const bridgesOf = (
-  { NetworkSettings }: Docker.ContainerInfo,
-  networks: readonly Docker.NetworkInspectInfo[],
-): string[] =>
-  Object.values(NetworkSettings?.Networks ?? {}).flatMap(({ NetworkID }) => {
-    const network = networks.find(({ Id }) => Id === NetworkID);
-    return network === undefined
-      ? []
-      : (network.Options?.['com.docker.network.bridge.name'] ?? `br-${network.Id.slice(0, 12)}`);
-  });
-
-interface Sockets {
-  readonly containers: readonly Docker.ContainerInfo[];
-  readonly networks: readonly Docker.NetworkInspectInfo[];
-  readonly listeners: readonly ListenerFacts[];
+export interface ExposureRequest {
+  /** Those of the applications. Raftyard's own are left out. */
+  readonly containers: readonly Docker.ContainerInspectInfo[];
+  /** Raftyard's own. Only their published ports are read. */
+  readonly own?: readonly Docker.ContainerInspectInfo[];
+  /** An empty address is the node's. */
+  readonly services: readonly { readonly address: string; readonly port: number }[];
+  /** Also reads whether the host masquerades, which matters for the private ports of the other members. */
+  readonly asMember?: boolean;
 }
 
-/** Returns the ways to what is behind a port of the host. A container may publish its port a second time, under another number. */
-export function entrancesAt(port: number, { containers, networks, listeners }: Sockets): Entrance[] {
-  const published = containers.flatMap((container) => {
-    const bindings = (container.Ports ?? []).filter(({ PublicPort }) => PublicPort > 0);
-    const inner = bindings.flatMap((one) => (one.PublicPort === port ? one.PrivatePort : []));
-    return bindings
-      .filter(({ PrivatePort }) => inner.includes(PrivatePort))
-      .map(({ IP = '', PublicPort }) => ({
-        address: IP,
-        port: PublicPort,
-        bridges: bridgesOf(container, networks),
-      }));
-  });
-  if (published.length > 0) return published;
-  // Docker itself holds the ports of Swarm's ingress.
-  return listeners
-    .filter((one) => one.port === port)
-    .map(({ address, process }) => ({ address, port, bridges: process === 'dockerd' ? [] : undefined }));
+export interface Exposure {
+  readonly host: HostExposure;
+  readonly member: MemberFacts;
+  /** In the order of the request; empty for a service that nothing on this host provides. */
+  readonly services: readonly (readonly Entrance[])[];
+  /** By the ID of each container; undefined if they are unknown. */
+  readonly ports: ReadonlyMap<string, readonly HostPort[] | undefined>;
 }
 
-/**
- * Returns the reach of each service, in order; undefined for one that nothing on this host provides.
- * @param services an empty address is the node's
- * @throws RaftyardError command-failed, Docker's errors, and those of the connection
- */
-export async function readReach(
+/** @throws RaftyardError command-failed, Docker's errors, and those of the connection */
+export async function readExposure(
   connection: HostConnection,
   run: RunScript,
-  containers: readonly Docker.ContainerInfo[],
-  services: readonly { readonly address: string; readonly port: number }[],
-): Promise<(ServiceReach | undefined)[]> {
-  if (services.length === 0) return [];
+  { containers, own = [], services, asMember = false }: ExposureRequest,
+): Promise<Exposure> {
   const docker = await connection.docker();
+  const onHost = containers.filter(isOnHostNetwork);
   const [output, networks] = await Promise.all([
-    run(SCRIPT, []),
-    docker.listNetworks({ filters: { driver: ['bridge'] }, abortSignal: AbortSignal.timeout(DOCKER_MS) }),
+    run(
+      `${SCRIPT}${asMember || onHost.length > 0 ? NEEDS_ROOT : ''}${asMember ? MASQUERADE_SCRIPT : ''}`,
+      onHost.map(({ Id }) => Id),
+    ),
+    docker.listNetworks({ abortSignal: AbortSignal.timeout(DOCKER_MS) }),
   ]);
   const all = sections(output);
   if (!all.has('done')) throw new RaftyardError('command-failed', msg`the host’s response cannot be read`);
-  const addresses = parseAddresses(all);
-  const own = [connection.host.advertise, ...addresses.map(({ address }) => address)];
+  const interfaces = parseAddresses(all);
+  const addresses = interfaces.map(({ address }) => address);
   const isHere = (address: string): boolean =>
-    !isIpAddress(address) || isLoopback(address) || own.some((one) => sameAddress(one, address));
-  const sockets = { containers, networks, listeners: parseListeners(all) };
-  const entrances = services.map(({ address, port }) => (isHere(address) ? entrancesAt(port, sockets) : []));
-  const host = {
-    hasPublicAddress: hasPublicAddress(addresses),
-    rules: parsePrivatePorts(all),
-    hasFirewall: undefined,
-  };
-  const withoutFirewall = entrances.map((some) => reachOf(some, host));
+    !isIpAddress(address) ||
+    isLoopback(address) ||
+    [connection.host.advertise, ...addresses].some((one) => sameAddress(one, address));
+  const published = new Map(
+    [...containers, ...own].map((one) => [one.Id, publishedPortsOf(one, networks, all)]),
+  );
+  const ports = new Map([
+    ...published,
+    ...onHost.map((one) => [one.Id, listeningPortsOf(one, all)] as const),
+  ]);
+  const listeners = parseListeners(all);
+  const entrances = services.map(({ address, port }) =>
+    isHere(address) ? entrancesAt(port, [...published.values()], listeners) : [],
+  );
+  const rules = parsePrivatePorts(all);
+  const host = { hasPublicAddress: hasPublicAddress(interfaces), rules, hasFirewall: undefined };
   // Reading the firewall is slow, and needs root.
-  if (host.rules === undefined || withoutFirewall.every((one) => one?.reach !== 'unknown'))
-    return withoutFirewall;
-  const hasFirewall = visibleIn(await readFiltering(connection, run))?.firewall.active;
-  return entrances.map((some) => reachOf(some, { ...host, hasFirewall }));
+  const needsFirewall =
+    rules !== undefined &&
+    [...entrances, ...onHost.flatMap(({ Id }) => ports.get(Id) ?? []).map((one) => one.entrances)].some(
+      (some) => reachOf(some, host, NO_MEMBERS)?.reach === 'unknown',
+    );
+  const filtering = needsFirewall ? visibleIn(await readFiltering(connection, run)) : undefined;
+  return {
+    host: { ...host, hasFirewall: filtering?.firewall.active },
+    member: { addresses, rules, masquerades: parseMasquerade(all, namedBridges(networks), addresses) },
+    services: entrances,
+    ports,
+  };
 }

@@ -3,13 +3,17 @@
 import { GATEWAY_BRIDGE, isGeneratedBridge } from '../shell/bridge-rules.js';
 import { firstOf, type Message, msg } from '../text/index.js';
 import type { Opening } from '../topology/private-ports.js';
+import { defined } from '../values/defined.js';
 import {
+  canonicalAddress,
   coversPort,
   insideOf,
   isIpAddress,
   isLoopback,
   isPrivateAddress,
   isUnspecified,
+  overlapsPorts,
+  subtractPorts,
 } from '../values/index.js';
 
 /** The rules of one cluster's private ports, as the packet filter has them. */
@@ -27,26 +31,43 @@ export interface RulesInForce {
   readonly guardsGateway?: boolean;
 }
 
-/** From the narrowest to the widest. `firewall`: the host's firewall decides. `network`: any machine that reaches the host. */
-const REACHES = ['host', 'cluster', 'networks', 'firewall', 'network', 'internet'] as const;
+/**
+ * From the narrowest to the widest. `addresses`: an entry's `from` admits others to this port. `networks`: others are admitted to every private
+ * port. `firewall`: the host's firewall decides. `network`: any machine that reaches the host.
+ */
+const REACHES = ['host', 'cluster', 'addresses', 'networks', 'firewall', 'network', 'internet'] as const;
 export type Reach = (typeof REACHES)[number] | 'unknown';
 
-export const REACH_TEXT: Readonly<Record<Reach, Message>> = {
-  host: msg`only its host`,
-  cluster: msg`private`,
-  networks: msg`private to the allowed networks`,
-  firewall: msg`as the firewall allows`,
-  network: msg`open to the host’s networks`,
-  internet: msg`open to the internet`,
-  unknown: msg`access unknown`,
-};
-
-/** A socket through which a service accepts connections. */
+/** A socket through which a container or a service accepts connections. */
 export interface Entrance {
   readonly address: string;
   readonly port: number;
   /** The bridges of its container, if Docker publishes it. No firewall of the host applies then. */
   readonly bridges?: readonly string[] | undefined;
+  /** The ranges from which Docker chooses the port at each start; absent for a fixed port. */
+  readonly choices?: readonly string[] | undefined;
+  /** It uses SCTP, and private ports cover only TCP and UDP. */
+  readonly isUnfiltered?: boolean;
+  /** Its container's addresses on macvlan and ipvlan networks, whose packets pass no rule of the host. */
+  readonly direct?: readonly { readonly network: string; readonly address: string }[];
+}
+
+/** A member that gives its own address to the packets of other machines. */
+export interface Gateway {
+  readonly host: string;
+  /** The addresses that it may give them. */
+  readonly addresses: readonly string[];
+  /** The ports of other members to which it passes nothing on. */
+  readonly guarded: readonly string[];
+}
+
+/** What the other hosts of a cluster contribute to the reach of one host's ports. */
+export interface Members {
+  /** Those of all members, in canonical form. */
+  readonly addresses: ReadonlySet<string>;
+  readonly gateways: readonly Gateway[];
+  /** The hosts of which it is unknown whether they are gateways. */
+  readonly unchecked: readonly string[];
 }
 
 export interface HostExposure {
@@ -56,40 +77,106 @@ export interface HostExposure {
   readonly hasFirewall: boolean | undefined;
 }
 
-export interface ServiceReach {
+/** A list that would be empty is absent, except `openPorts`. */
+export interface PortReach {
   readonly reach: Reach;
-  /** The ports that are not private. */
+  /** The fixed ports on the host that are not private, and that `privatePorts` would close. */
   readonly openPorts: readonly number[];
+  /** The ports that Docker has chosen, if not all that it could choose are private. It chooses anew at each start. */
+  readonly chosenPorts?: readonly number[];
+  /** The addresses and networks outside the cluster that are admitted to its private ports. */
+  readonly admitted?: readonly string[];
+  /** The macvlan and ipvlan networks on which its container is open. */
+  readonly directNetworks?: readonly string[];
+  /** The hosts through which other machines reach its private ports, because these hosts masquerade for them. */
+  readonly gateways?: readonly string[];
+  /** The hosts that could not be read, and may be such gateways. */
+  readonly uncheckedHosts?: readonly string[];
 }
 
 const guards = (rules: RulesInForce, bridge: string): boolean =>
   rules.closesRoutes &&
   (isGeneratedBridge(bridge) || bridge === GATEWAY_BRIDGE || rules.bridges.includes(bridge));
 
-function reachOfEntrance({ address, port, bridges }: Entrance, host: HostExposure): Reach {
-  if (host.rules === undefined) return 'unknown';
-  const rules = host.rules.find(({ ports }) => coversPort(ports, port));
-  if (rules !== undefined) {
-    if (bridges?.some((bridge) => !guards(rules, bridge))) return 'network';
-    return rules.admitted.some((one) => one.includes('/')) ? 'networks' : 'cluster';
-  }
-  // Before Docker 28, a neighbor can reach a container at its own address, wherever its port is published.
-  if (isLoopback(address)) return bridges === undefined ? 'host' : 'network';
+/** Returns every port that an entrance has now, or may have after a restart. */
+const portsOf = ({ port, choices = [] }: Entrance): string[] => [String(port), ...choices];
+
+const coversAll = (entries: readonly string[], entrance: Entrance): boolean =>
+  subtractPorts(portsOf(entrance), entries).length === 0;
+
+/** A program on loopback needs no rule. A published port does: before Docker 28, a neighbor can reach it wherever it is published. */
+const isLocal = ({ address, bridges }: Entrance): boolean => bridges === undefined && isLoopback(address);
+
+function openReach({ address, bridges }: Entrance, host: HostExposure): Reach {
+  if (isLoopback(address)) return 'network';
   if (bridges === undefined && host.hasFirewall !== false) return host.hasFirewall ? 'firewall' : 'unknown';
   const isEverywhere = !isIpAddress(address) || isUnspecified(address);
   return (isEverywhere ? host.hasPublicAddress : !isPrivateAddress(address)) ? 'internet' : 'network';
 }
 
-/** Returns the widest reach among the entrances of a service; undefined if it has none. */
-export function reachOf(entrances: readonly Entrance[], host: HostExposure): ServiceReach | undefined {
+function privateReach(entrance: Entrance, rules: RulesInForce, members: Members): PortReach {
+  const opened = (rules.openings ?? []).flatMap(({ port, from }) =>
+    overlapsPorts(port, portsOf(entrance)) ? from : [],
+  );
+  const outsiders = rules.admitted.filter((one) => !members.addresses.has(canonicalAddress(one)));
+  const gateways = members.gateways
+    .filter(
+      ({ addresses, guarded }) => !coversAll(guarded, entrance) && addresses.some(insideOf(rules.admitted)),
+    )
+    .map(({ host }) => host);
+  const found = { openPorts: [], admitted: [...opened, ...outsiders], gateways };
+  if (gateways.length > 0 || entrance.bridges?.some((bridge) => !guards(rules, bridge)))
+    return { ...found, reach: 'network' };
+  const reach = outsiders.length > 0 ? 'networks' : opened.length > 0 ? 'addresses' : 'cluster';
+  return { ...found, reach, uncheckedHosts: members.unchecked };
+}
+
+function reachOfEntrance(entrance: Entrance, host: HostExposure, members: Members): PortReach {
+  if (isLocal(entrance)) return { reach: 'host', openPorts: [] };
+  if (entrance.isUnfiltered) return { reach: openReach(entrance, host), openPorts: [] };
+  if (host.rules === undefined) return { reach: 'unknown', openPorts: [] };
+  const rules = host.rules.find(({ ports }) => coversAll(ports, entrance));
+  if (rules !== undefined) return privateReach(entrance, rules, members);
+  const reach = openReach(entrance, host);
+  return entrance.choices === undefined
+    ? { reach, openPorts: [entrance.port] }
+    : { reach, openPorts: [], chosenPorts: [entrance.port] };
+}
+
+const directReach = ({ direct = [] }: Entrance): PortReach[] =>
+  direct.map(({ network, address }) => ({
+    reach: isIpAddress(address) && !isPrivateAddress(address) ? 'internet' : 'network',
+    openPorts: [],
+    directNetworks: [network],
+  }));
+
+/** For a reader that asks only whether a port is open on its own host. */
+export const NO_MEMBERS: Members = { addresses: new Set(), gateways: [], unchecked: [] };
+
+/** Returns the widest reach among the entrances of a service or a port; undefined if it has none. */
+export function reachOf(
+  entrances: readonly Entrance[],
+  host: HostExposure,
+  members: Members,
+): PortReach | undefined {
   if (entrances.length === 0) return undefined;
-  const all = entrances.map((one) => reachOfEntrance(one, host));
-  const widest = REACHES.findLast((one) => all.includes(one));
-  const isPrivate = (port: number): boolean =>
-    host.rules?.some(({ ports }) => coversPort(ports, port)) ?? true;
+  const all = entrances.flatMap((one) => [reachOfEntrance(one, host, members), ...directReach(one)]);
+  const has = (reach: Reach): boolean => all.some((one) => one.reach === reach);
+  const widest = REACHES.findLast(has);
+  const joined = <T>(pick: (one: PortReach) => readonly T[] | undefined): T[] | undefined => {
+    const items = [...new Set(all.flatMap((one) => pick(one) ?? []))];
+    return items.length === 0 ? undefined : items;
+  };
   return {
-    reach: widest === undefined || (all.includes('unknown') && widest !== 'internet') ? 'unknown' : widest,
-    openPorts: [...new Set(entrances.map(({ port }) => port))].filter((port) => !isPrivate(port)),
+    reach: widest === undefined || (has('unknown') && widest !== 'internet') ? 'unknown' : widest,
+    openPorts: joined((one) => one.openPorts) ?? [],
+    ...defined({
+      chosenPorts: joined((one) => one.chosenPorts),
+      admitted: joined((one) => one.admitted),
+      directNetworks: joined((one) => one.directNetworks),
+      gateways: joined((one) => one.gateways),
+      uncheckedHosts: joined((one) => one.uncheckedHosts),
+    }),
   };
 }
 
@@ -98,7 +185,10 @@ export const openedTo = ({ openings = [] }: RulesInForce, port: number): string[
   ...new Set(openings.flatMap((one) => (coversPort([one.port], port) ? one.from : []))),
 ];
 
-const admittedTo = (rules: RulesInForce, port: number): string[] => [...openedTo(rules, port), ...rules.admitted];
+const admittedTo = (rules: RulesInForce, port: number): string[] => [
+  ...openedTo(rules, port),
+  ...rules.admitted,
+];
 
 /** Returns the rules that keep a port from a machine with these addresses; undefined if they admit one of them. */
 export const rulesAgainst = (

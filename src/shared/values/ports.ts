@@ -32,4 +32,20 @@ export function subtractPorts(entries: readonly string[], others: readonly strin
 
 /** Returns whether an entry has a port of the others. */
 export const overlapsPorts = (entry: string, others: readonly string[]): boolean =>
-  rangesOf([entry]).some(([first, last]) => rangesOf(others).some(([from, to]) => from <= last && first <= to));
+  rangesOf([entry]).some(([first, last]) =>
+    rangesOf(others).some(([from, to]) => from <= last && first <= to),
+  );
+
+/** A shorter run may be the ports of different programs. */
+const SHORTEST_RANGE = 5;
+
+/** Returns ports as entries in ascending order, with a range for each long run. */
+export function portEntries(ports: readonly number[]): string[] {
+  const runs: number[][] = [];
+  for (const port of [...new Set(ports)].sort((a, b) => a - b)) {
+    const run = runs.at(-1);
+    if (run?.at(-1) === port - 1) run.push(port);
+    else runs.push([port]);
+  }
+  return runs.flatMap((run) => (run.length < SHORTEST_RANGE ? run.map(String) : `${run[0]}-${run.at(-1)}`));
+}

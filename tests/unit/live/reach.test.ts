@@ -1,8 +1,19 @@
 /** Who can reach a service, and what `status` says about one on a public address. */
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { statusOf } from '../../../src/shared/live/index.js';
-import { type Entrance, type HostExposure, type Reach, reachOf } from '../../../src/shared/probes/reach.js';
+import { publicFindings } from '../../../src/shared/live/rules/public-services.js';
+import { type MemberFacts, membersAmong } from '../../../src/shared/probes/members.js';
+import {
+  type Entrance,
+  type HostExposure,
+  NO_MEMBERS,
+  type Reach,
+  reachOf,
+} from '../../../src/shared/probes/reach.js';
+import { hostReachNotes, reachText } from '../../../src/shared/probes/reach-text.js';
 import { complete } from '../../../src/shared/reading.js';
+import { actionsOf, english } from '../../../src/shared/text/index.js';
+import type { Host } from '../../../src/shared/topology/types.js';
 import { healthy, hostSurvey, liveStateOf, withSurvey } from './fixture.js';
 
 const RULES = { ports: ['6000-6399'], admitted: ['192.0.2.1'], bridges: ['docker0'], closesRoutes: true };
@@ -13,6 +24,10 @@ const published = (port: number, address = '0.0.0.0', bridge = 'docker0'): Entra
   bridges: [bridge],
 });
 const program = (port: number, address = '0.0.0.0'): Entrance => ({ address, port });
+const chosen = (port: number, ...choices: string[]): Entrance => ({ ...published(port), choices });
+const onLan = (address: string): Entrance => ({ ...published(6379), direct: [{ network: 'lan', address }] });
+const MEMBERS = { ...NO_MEMBERS, addresses: new Set(['192.0.2.1']) };
+const OPENED = { ...RULES, openings: [{ port: '6379', from: ['192.0.2.50'] }] };
 
 // biome-ignore format: one case per line
 it.each<[string, Entrance[], Partial<HostExposure>, Reach]>([
@@ -24,13 +39,93 @@ it.each<[string, Entrance[], Partial<HostExposure>, Reach]>([
   ['a private port that is published a second time', [published(6379), published(7379)], {}, 'internet'],
   ['a private port on a bridge that the rules lack', [published(6379, '0.0.0.0', 'new0')], {}, 'network'],
   ['a private port with an open route', [published(6379)], { rules: [{ ...RULES, closesRoutes: false }] }, 'network'],
+  ['a private port that admits one outside address', [published(6379)], { rules: [{ ...RULES, admitted: ['192.0.2.1', '192.0.2.9'] }] }, 'networks'],
+  ['a port with from', [published(6379)], { rules: [OPENED] }, 'addresses'],
+  ['the neighbor of a port with from', [published(6380)], { rules: [OPENED] }, 'cluster'],
+  ['a chosen port that is private only until a restart', [chosen(6379, '6300-6400')], {}, 'internet'],
+  ['a chosen port whose whole range is private', [chosen(6380, '6380-6399')], {}, 'cluster'],
+  ['a chosen port whose range takes two entries', [chosen(6379, '6300-6400')], { rules: [{ ...RULES, ports: ['6000-6399', '6400'] }] }, 'cluster'],
+  ['a chosen port that may become one with from', [chosen(6300, '6300-6399')], { rules: [OPENED] }, 'addresses'],
+  ['a port that was chosen from an earlier range', [chosen(7000, '6300-6399')], {}, 'internet'],
+  ['a private port of a container on a macvlan network', [onLan('192.168.1.7')], {}, 'network'],
+  ['the same with a public address', [onLan('203.0.113.7')], {}, 'internet'],
+  ['SCTP on a private port', [{ ...published(6379), isUnfiltered: true }], {}, 'internet'],
+  ['a port that is published on loopback', [published(80, '127.0.0.1')], {}, 'network'],
+  ['a program on loopback at a port with from', [program(6379, '127.0.0.1')], { rules: [OPENED] }, 'host'],
   ['unreadable rules', [published(6379)], { rules: undefined }, 'unknown'],
   ['a program on loopback', [program(80, '127.0.0.1')], {}, 'host'],
   ['a program behind a firewall', [program(80)], {}, 'firewall'],
   ['a program without a firewall', [program(80, '::')], { hasFirewall: false }, 'internet'],
   ['a program and an unreadable firewall', [program(80)], { hasFirewall: undefined }, 'unknown'],
 ])('judges %s', (_, entrances, host, expected) => {
-  expect(reachOf(entrances, { ...RENTED, ...host })?.reach).toBe(expected);
+  expect(reachOf(entrances, { ...RENTED, ...host }, MEMBERS)?.reach).toBe(expected);
+});
+
+it('names who else is admitted', () => {
+  const textWith = (admitted: string[]): string => {
+    const found = reachOf([published(6379)], { ...RENTED, rules: [{ ...OPENED, admitted }] }, MEMBERS);
+    return english(reachText(found?.reach ?? 'unknown', found?.admitted));
+  };
+  expect(textWith(['192.0.2.1'])).toBe('private, and open to 192.0.2.50');
+  expect(textWith(['192.0.2.1', '2001:db8::9'])).toBe('private to the cluster and 192.0.2.50, 2001:db8::9');
+});
+
+it('offers to close only fixed ports', () => {
+  expect(reachOf([published(80), chosen(32_768, '32768-60999')], RENTED, MEMBERS)).toEqual({
+    reach: 'internet',
+    openPorts: [80],
+    chosenPorts: [32_768],
+  });
+  const [finding] = publicFindings('docker01', [
+    { service: 'web', ports: [], chosen: ['32768'], muted: false },
+  ]);
+  expect(finding?.privatePorts).toEqual([]);
+  expect(english(finding?.hint ?? '')).toMatch(/^Docker chooses .* publish a fixed port[^\d]*$/);
+  expect(actionsOf(finding?.hint ?? '')).toEqual([]);
+});
+
+describe('the other members', () => {
+  const rules = { ...RULES, admitted: ['192.0.2.1', '192.0.2.2', '10.0.0.2'] };
+  const hostAt = (name: string, address: string) => ({ name, address, advertise: address }) as Host;
+  const plain: MemberFacts = { addresses: ['10.0.0.2'], masquerades: [], rules: [rules] };
+  const reachOn = (name: string, facts: MemberFacts | undefined, admitted = rules.admitted) => {
+    const membersOf = membersAmong([
+      { host: hostAt('home', '192.0.2.1'), facts: { ...plain, addresses: [] } },
+      { host: hostAt('other', '192.0.2.2'), facts },
+    ]);
+    return reachOf([published(6379)], { ...RENTED, rules: [{ ...rules, admitted }] }, membersOf(name));
+  };
+  const guarding = { ...rules, guardsGateway: true };
+
+  // biome-ignore format: one case per line
+  it.each<[string, Partial<MemberFacts>, Reach]>([
+    ['has an admitted address only on its interface', {}, 'cluster'],
+    ['has lost an admitted address', { addresses: [] }, 'networks'],
+    ['masquerades behind an earlier guard', { masquerades: [4] }, 'network'],
+    ['masquerades without a guard', { masquerades: [4], rules: [] }, 'network'],
+    ['masquerades, and guards other ports', { masquerades: [4], rules: [{ ...guarding, ports: ['5432'] }] }, 'network'],
+    ['masquerades, and guards the port', { masquerades: [4], rules: [guarding] }, 'cluster'],
+    ['masquerades to an address that is not admitted', { masquerades: [6], addresses: ['10.0.0.2', 'fd00::2'] }, 'cluster'],
+  ])('decide the reach if one %s', (_, facts, expected) => {
+    expect(reachOn('home', { ...plain, ...facts })?.reach).toBe(expected);
+  });
+
+  it('are named as gateways, except for their own ports', () => {
+    const gateway: MemberFacts = { ...plain, masquerades: [4] };
+    expect(hostReachNotes([reachOn('home', gateway) ?? {}]).map((note) => english(note))).toEqual([
+      expect.stringMatching(/^other masquerades for other machines/),
+    ]);
+    expect(reachOn('other', gateway)).toEqual({ reach: 'cluster', openPorts: [] });
+  });
+
+  it('leave a port private if one cannot be read, and are named', () => {
+    for (const facts of [undefined, { ...plain, masquerades: undefined }])
+      expect(reachOn('home', facts, ['192.0.2.1', '192.0.2.2'])).toEqual({
+        reach: 'cluster',
+        openPorts: [],
+        uncheckedHosts: ['other'],
+      });
+  });
 });
 
 it('notes an open service without failing, unless it is muted', () => {

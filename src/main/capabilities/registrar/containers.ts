@@ -35,16 +35,13 @@ import type { HostConnection } from '../../host/types.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
 import { inTime, stopIfAborted } from '../../lib/wait.js';
 import { eachContainer } from '../../probes/container/each-container.js';
-import { readReach } from '../../probes/reach.js';
-import { scriptRunner } from '../../probes/unprompted.js';
 import { readHostDns, unreadResolving } from '../dns/host-dns.js';
 import { resolvingOf } from '../dns/resolving.js';
 import { crashOf } from './crashes.js';
 import { lastStatus, registrarHealth } from './health.js';
 import { readInterfaces } from './interfaces.js';
 import { type AgentView, listed, type Mapped, staleInstances } from './listing.js';
-
-const HOSTS_AT_ONCE = 32;
+import { type ExposedHost, exposureOf, HOSTS_AT_ONCE, withReach } from './reach.js';
 
 type Docker = Awaited<ReturnType<HostConnection['docker']>>;
 
@@ -150,28 +147,6 @@ async function agentView(
   return { instances, checks: checks.map(toCheck), catalog: visibleIn(catalog) ?? [], unread };
 }
 
-/** Adds to each service who can reach it. A failed read makes that unknown. */
-async function withReach(
-  connection: HostConnection,
-  containers: readonly ListedContainer[],
-): Promise<readonly ListedContainer[]> {
-  const services = containers.flatMap((one) => one.services);
-  if (services.length === 0) return containers;
-  const read = async () =>
-    await readReach(connection, scriptRunner(connection), await containersOn(connection), services);
-  const found = visibleIn(await attempt(read()));
-  const reaches = new Map(
-    services.map((service, index) => [
-      service,
-      found === undefined ? { reach: 'unknown' as const } : found[index],
-    ]),
-  );
-  return containers.map((one) => ({
-    ...one,
-    services: one.services.map((service) => ({ ...service, ...reaches.get(service) })),
-  }));
-}
-
 /** Adds to each running application container whether it can resolve services. A failed read makes that unknown. */
 async function withResolving(
   topology: Topology,
@@ -198,8 +173,8 @@ async function onHost(
   topology: Topology,
   node: Node & NodeLocation,
   connection: HostConnection,
-  isWanted: (container: Named) => boolean,
-): Promise<Omit<HostContainers, 'host' | 'node' | 'datacenter'>> {
+  isWanted: (container: Named) => boolean = () => true,
+): Promise<Omit<HostContainers, 'host' | 'node' | 'datacenter'> & Pick<ExposedHost, 'inspected'>> {
   // Query the agent first, so that a container that starts in between appears unregistered instead of its instance appearing stale.
   const answer = await agentView(node, connection).catch((error: unknown) => toEnvelope(error));
   const agent = 'instances' in answer ? answer : undefined;
@@ -220,11 +195,11 @@ async function onHost(
     .map((one) => ({ ...one, ...defined({ crash: health && one.run && crashOf(one, one.run, status) }) }))
     .map((one) => listed(one, agent, health === undefined ? 'off' : health.status))
     .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
-  const reachable = await withReach(connection, containers);
   return {
+    inspected: mapped.flatMap(({ run }) => run ?? []),
     registrar: health?.state ?? 'off',
     ...(problem === undefined ? {} : { problem }),
-    containers: await withResolving(topology, node, connection, reachable, mapped),
+    containers: await withResolving(topology, node, connection, containers, mapped),
     stale: (agent === undefined ? [] : staleInstances(mapped, agent, declared)).map((one) => ({
       ...one,
       address: one.address || connection.host.advertise,
@@ -232,28 +207,37 @@ async function onHost(
   };
 }
 
-/** Returns the containers on the hosts of these nodes. A host that cannot be read is listed with its problem. @throws RaftyardError cancelled */
+/**
+ * Returns the containers on the hosts of these nodes. A host that cannot be read is listed with its problem.
+ * @param isWanted selects containers, which are then listed without their reach
+ * @throws RaftyardError cancelled
+ */
 export async function readHosts(
   topology: Topology,
   nodes: ReturnType<typeof allNodes>,
   context: HostContext,
-  isWanted: (container: Named) => boolean = () => true,
+  isWanted?: (container: Named) => boolean,
 ): Promise<HostContainers[]> {
   const hosts = await new PQueue({ concurrency: HOSTS_AT_ONCE }).addAll(
-    nodes.map(({ datacenter, node, host }) => async (): Promise<HostContainers> => {
+    nodes.map(({ datacenter, node, host }) => async (): Promise<ExposedHost> => {
       const place = { host: host.name, node: node.name, datacenter: datacenter.name };
       const located = { ...node, datacenter: datacenter.name, address: host.advertise };
       try {
-        return {
-          ...place,
-          ...(await withHost(host, context, (one) => onHost(topology, located, one, isWanted))),
-        };
+        return await withHost(host, context, async (connection) => {
+          const { inspected, ...found } = await onHost(topology, located, connection, isWanted);
+          const exposure =
+            isWanted === undefined ? await exposureOf(connection, found.containers, inspected) : undefined;
+          return { listing: { ...place, ...found }, inspected, exposure };
+        });
       } catch (error) {
         const problem = toEnvelope(error, host.name).message;
-        return { ...place, registrar: 'unknown', problem, containers: [], stale: [] };
+        const listing = { ...place, registrar: 'unknown' as const, problem, containers: [], stale: [] };
+        return { listing, inspected: [], exposure: undefined };
       }
     }),
   );
   stopIfAborted(context);
-  return hosts;
+  return isWanted === undefined
+    ? await withReach(topology, hosts, context)
+    : hosts.map(({ listing }) => listing);
 }

@@ -1,38 +1,129 @@
-/** Reads which of a node's services are open on a public address of its host. */
+/** Reads which of a node's services and containers are open on a public address of its host. */
 
+import type Docker from 'dockerode';
+import { cleanField } from '../../../shared/clean.js';
+import { OWN_LABELS } from '../../../shared/desired/own-containers.js';
 import { isMuted } from '../../../shared/doctor/muted.js';
-import type { HostSurvey } from '../../../shared/live/survey.js';
-import { complete, partial, unavailable, visibleIn } from '../../../shared/reading.js';
+import type { HostSurvey, PublicService } from '../../../shared/live/survey.js';
+import { NO_MEMBERS, reachOf } from '../../../shared/probes/reach.js';
+import { complete, type Listed, partial, unavailable } from '../../../shared/reading.js';
 import { msg } from '../../../shared/text/index.js';
 import { CONSUL_ENTRY } from '../../../shared/topology/private-ports.js';
-import { readReach } from '../../probes/reach.js';
+import { defined } from '../../../shared/values/defined.js';
+import { portEntries } from '../../../shared/values/index.js';
+import { orNull } from '../../host/docker/errors.js';
+import { nameOf } from '../../host/docker/name.js';
+import type { HostConnection } from '../../host/types.js';
+import { eachContainer } from '../../probes/container/each-container.js';
+import { type Exposure, readExposure } from '../../probes/reach.js';
 import { scriptRunner } from '../../probes/unprompted.js';
 import type { NodeLocation } from '../agents/servers.js';
 import { fromLed } from './datacenter.js';
 import type { Round } from './round.js';
 
+const DOCKER_MS = 10_000;
+
+/** Inspects the containers that have ports on the host. Only an inspection shows whether Docker chose a port. */
+async function inspectWithPorts(
+  connection: HostConnection,
+  listed: readonly Docker.ContainerInfo[],
+  agent: string,
+) {
+  const docker = await connection.docker();
+  const inspect = async (some: readonly Docker.ContainerInfo[]) => {
+    const found = await eachContainer(some, ({ Id }) =>
+      orNull(docker.getContainer(Id).inspect({ abortSignal: AbortSignal.timeout(DOCKER_MS) })),
+    );
+    return found.filter((info) => info !== null);
+  };
+  const isOwn = ({ Names, Labels }: Docker.ContainerInfo): boolean =>
+    Names.includes(`/${agent}`) || OWN_LABELS.some((label) => label in (Labels ?? {}));
+  const publishes = ({ Ports }: Docker.ContainerInfo): boolean =>
+    (Ports ?? []).some(({ PublicPort }) => PublicPort > 0);
+  const listens = ({ HostConfig, State }: Docker.ContainerInfo): boolean =>
+    HostConfig?.NetworkMode === 'host' && State === 'running';
+  const [containers, own] = await Promise.all([
+    inspect(listed.filter((one) => !isOwn(one) && (publishes(one) || listens(one)))),
+    inspect(listed.filter((one) => isOwn(one) && publishes(one))),
+  ]);
+  return { containers, own };
+}
+
+/**
+ * Returns the services that are open on a public address, and then each container with the open ports that belong to no service.
+ * @param services their names, in the order of the exposure
+ */
+export function openIn(
+  exposure: Exposure,
+  services: readonly string[],
+  containers: readonly Pick<Docker.ContainerInspectInfo, 'Id' | 'Name'>[],
+  isMutedName: (name: string) => boolean,
+): Listed<PublicService[]> {
+  const reachAt = (entrances: Exposure['services'][number] = []) =>
+    reachOf(entrances, exposure.host, NO_MEMBERS);
+  const ofServices = new Set(exposure.services.flat().map(({ port }) => port));
+  const all = [
+    ...services.map((service, index) => ({ service, found: [reachAt(exposure.services[index])] })),
+    ...containers.map((one) => ({
+      service: cleanField(nameOf(one), 256),
+      found: exposure.ports
+        .get(one.Id)
+        ?.flatMap(({ port, entrances }) => (ofServices.has(port) ? [] : reachAt(entrances))),
+    })),
+  ];
+  const open = all.flatMap(({ service, found = [] }, index): PublicService[] => {
+    const entrances = found.flatMap((one) => (one?.reach === 'internet' ? one : []));
+    const ports = portEntries(entrances.flatMap(({ openPorts }) => openPorts));
+    const chosen = portEntries(entrances.flatMap(({ chosenPorts = [] }) => chosenPorts));
+    const networks = [...new Set(entrances.flatMap(({ directNetworks = [] }) => directNetworks))];
+    if (ports.length + chosen.length + networks.length === 0) return [];
+    return [
+      {
+        service,
+        ports: service === 'consul' && index < services.length ? [CONSUL_ENTRY] : ports,
+        ...defined({
+          chosen: chosen.length > 0 ? chosen : undefined,
+          networks: networks.length > 0 ? networks : undefined,
+        }),
+        muted: isMutedName(service),
+      },
+    ];
+  });
+  return all.some(({ found }) => found?.some((one) => one?.reach === 'unknown') ?? true)
+    ? partial(open, {
+        cause: 'no-access',
+        reason: msg`reading the firewall and the sockets needs root without a password`,
+      })
+    : complete(open);
+}
+
 export async function readPublicServices(
-  { observer, signal, ready, containers }: Round,
-  { host, name: node, datacenter }: NodeLocation,
+  { observer, signal, ready, containers: containersOn }: Round,
+  { host, name: node, datacenter, container: agent }: NodeLocation,
 ): Promise<NonNullable<HostSurvey['publicServices']>> {
   const { topology, readsAsRoot } = observer.access;
   await ready;
-  const listed = await fromLed(observer, datacenter, (source) =>
-    observer.read(source, signal, (api) => api.catalogInstances(node)),
-  );
+  const [listed, inspected] = await Promise.all([
+    fromLed(observer, datacenter, (source) =>
+      observer.read(source, signal, (api) => api.catalogInstances(node)),
+    ),
+    observer.on(host, signal, async (connection) =>
+      inspectWithPorts(connection, await containersOn(connection), agent),
+    ),
+  ]);
   if (listed.state !== 'complete') return unavailable(listed.gap);
+  if (inspected.state !== 'complete') return unavailable(inspected.gap);
   const services = listed.value.filter(({ port }) => port > 0);
-  const read = await observer.on(host, signal, async (connection) =>
-    readReach(connection, scriptRunner(connection, readsAsRoot), await containers(connection), services),
+  const { containers } = inspected.value;
+  if (services.length + containers.length === 0) return complete([]);
+  const read = await observer.on(host, signal, (connection) =>
+    readExposure(connection, scriptRunner(connection, readsAsRoot), { ...inspected.value, services }),
   );
   if (read.state !== 'complete') return unavailable(read.gap);
-  const open = services.flatMap(({ name: service }, index) => {
-    const { reach, openPorts = [] } = read.value[index] ?? {};
-    if (reach !== 'internet') return [];
-    const muted = isMuted(topology.mute, { code: 'service-public', datacenter, node, host, service });
-    return { service, ports: service === 'consul' ? [CONSUL_ENTRY] : openPorts.map(String), muted };
-  });
-  return visibleIn(read)?.some((one) => one?.reach === 'unknown')
-    ? partial(open, { cause: 'no-access', reason: msg`reading the firewall needs root without a password` })
-    : complete(open);
+  return openIn(
+    read.value,
+    services.map(({ name }) => name),
+    containers,
+    (service) => isMuted(topology.mute, { code: 'service-public', datacenter, node, host, service }),
+  );
 }

@@ -7,12 +7,13 @@ import {
   type ShownStatus,
   shownStatus,
 } from '../../../shared/capabilities/registrar/live/containers.js';
+import { portLines, portNotes } from '../../../shared/capabilities/registrar/live/ports.js';
 import { type LiveState, NO_CHECK } from '../../../shared/live/index.js';
 import { verdictText } from '../../../shared/live/names/text.js';
 import type { JudgedInstance } from '../../../shared/live/names/types.js';
 import { serviceAddress } from '../../../shared/live/service-address.js';
 import { type Message, msg } from '../../../shared/text/index.js';
-import { endpoint } from '../../../shared/values/index.js';
+import { endpoint, portEntries } from '../../../shared/values/index.js';
 import { showContainerLog } from '../../commands/pages.js';
 import { useSay } from '../../i18n/index.js';
 import { Address } from '../../ui/Address.js';
@@ -22,7 +23,7 @@ import { useSentence } from '../../ui/problem-text.js';
 import { withCode } from '../../ui/with-code.js';
 import { ContainerLabels } from './ContainerLabels.js';
 import styles from './containers.module.css';
-import { ServiceReach } from './ServiceReach.js';
+import { Reach } from './Reach.js';
 
 const STATUS: Readonly<Record<ShownStatus, readonly [Tone, Message]>> = {
   none: ['muted', NO_CHECK],
@@ -88,8 +89,25 @@ export function ContainerRow({ container, host, node, datacenter, liveState }: C
             <div className={styles.reach}>
               <Address {...addressOf(service)} />
             </div>
-            <ServiceReach service={service} />
+            {service.reach !== undefined && (
+              <Reach
+                name={service.name}
+                reach={service.reach}
+                admitted={service.admitted}
+                entries={portEntries(service.openPorts ?? [])}
+              />
+            )}
           </Fragment>
+        ))}
+        {portLines(container).map((line) => (
+          <Reach key={`${line.name} ${line.reach}`} {...line}>
+            <span className="mono">{line.name}</span>
+          </Reach>
+        ))}
+        {portNotes(container).map((note) => (
+          <div key={note.template} className={`muted ${styles.reach}`} data-testid="port-note">
+            {say(note)}
+          </div>
         ))}
         {verdicts.map((verdict) => (
           <Fragment key={verdict.service}>

@@ -9,6 +9,7 @@ import {
   type RegistrarState,
   type StaleInstance,
 } from '../../../shared/capabilities/registrar/live/containers.js';
+import { gatewayNotes } from '../../../shared/capabilities/registrar/live/ports.js';
 import type { LiveState } from '../../../shared/live/index.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { endpoint } from '../../../shared/values/index.js';
@@ -143,8 +144,13 @@ interface HostProps {
   onRemove(instance: StaleInstance): void;
 }
 
-const searched = ({ name, image, services }: ListedContainer): string =>
-  [name, image, ...services.flatMap((service) => [service.name, ...service.tags])].join(' ');
+const searched = ({ name, image, services, ports = [] }: ListedContainer): string =>
+  [
+    name,
+    image,
+    ...services.flatMap((service) => [service.name, ...service.tags]),
+    ...ports.map(({ port }) => port),
+  ].join(' ');
 
 function Host({
   host: { host, node, datacenter, registrar, problem, containers, stale },
@@ -171,6 +177,11 @@ function Host({
       {problem !== undefined && (
         <p className={styles.problem}>{say(byHost(problem, new Map([[node, host]])))}</p>
       )}
+      {gatewayNotes({ containers }).map((note) => (
+        <p key={say(note)} className={styles.problem} data-testid="gateway-note">
+          {say(note)}
+        </p>
+      ))}
       {shown.length + leftovers.length > 0 ? (
         <table>
           <thead>

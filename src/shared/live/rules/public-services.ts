@@ -1,21 +1,46 @@
-/** The rule about services that are open on a public address. */
+/** The rule about services and containers that are open on a public address. */
 import { groupBy } from '../../group-by.js';
+import { directAdvice, FIXED_PORT_ADVICE } from '../../probes/reach-text.js';
 import { type Message, msg, suggest } from '../../text/index.js';
+import { CONSUL_ENTRY } from '../../topology/private-ports.js';
 import { problem } from '../problems.js';
 import type { PublicService } from '../survey.js';
 import { eachHost, type Rule, rule } from './rule.js';
 
-/** Returns one finding for each service of a host, whose instances may have several ports. */
+function messageOf(
+  host: string,
+  service: string,
+  fixed: readonly string[],
+  chosen: readonly string[],
+): Message {
+  if (fixed.includes(CONSUL_ENTRY)) return msg`Consul’s own ports are open on a public address of ${host}`;
+  if (fixed.length > 0)
+    return msg`${service} is open on a public address of ${host}, at port ${[...fixed, ...chosen]}`;
+  // Its present port may be private.
+  if (chosen.length > 0)
+    return msg`${service} is published on a public address of ${host}, at a port that Docker chooses (now ${chosen})`;
+  return msg`${service} is open on a public address of its own container on ${host}`;
+}
+
+/** Returns one finding for each service or container of a host. The instances of a service may have several ports. */
 export function publicFindings(host: string, instances: readonly PublicService[]) {
   return [...groupBy(instances, ({ service }) => service)].map(([service, own]) => {
-    const privatePorts = [...new Set(own.flatMap(({ ports }) => ports))];
+    const all = (key: 'ports' | 'chosen' | 'networks'): string[] => [
+      ...new Set(own.flatMap((one) => one[key] ?? [])),
+    ];
+    const [privatePorts, chosen, networks] = [all('ports'), all('chosen'), all('networks')];
     const mute = `{ code: service-public, service: ${service} }`;
-    const message: Message =
-      service === 'consul'
-        ? msg`Consul’s own ports are open on a public address of ${host}`
-        : msg`${service} is open on a public address of ${host}, at port ${privatePorts}`;
-    const hint = msg`To keep it private, add ${privatePorts} to privatePorts, and apply the document${suggest('apply')}. If it should be public, add ${mute} to mute.`;
-    return { service, privatePorts, message, hint };
+    const hint = [
+      ...(privatePorts.length === 0
+        ? []
+        : [
+            msg`To keep it private, add ${privatePorts} to privatePorts, and apply the document${suggest('apply')}.`,
+          ]),
+      ...(chosen.length === 0 ? [] : [FIXED_PORT_ADVICE]),
+      ...(networks.length === 0 ? [] : [directAdvice(networks)]),
+      msg`If it should be public, add ${mute} to mute.`,
+    ].reduce((before, sentence) => msg`${before} ${sentence}`);
+    return { service, privatePorts, message: messageOf(host, service, privatePorts, chosen), hint };
   });
 }
 

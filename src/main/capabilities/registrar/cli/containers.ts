@@ -6,9 +6,10 @@ import {
   type ListedContainer,
   shownStatus,
 } from '../../../../shared/capabilities/registrar/live/containers.js';
+import { gatewayNotes, portLines, portNotes } from '../../../../shared/capabilities/registrar/live/ports.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { NO_CHECK } from '../../../../shared/live/service-health.js';
-import { REACH_TEXT } from '../../../../shared/probes/reach.js';
+import { reachText } from '../../../../shared/probes/reach-text.js';
 import { commandLine } from '../../../../shared/shell/quote.js';
 import { type Message, msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
@@ -37,14 +38,16 @@ const STATUS: Readonly<Record<string, Message>> = {
   unknown: msg`unknown`,
 };
 
-/** Returns the cells of a container: a row for each service, for the reason, and for each remark. */
+/** Returns the cells of a container: a row for each service, each other port, the reason, and each remark. */
 function rowsOf(container: ListedContainer, { say }: Style): (readonly string[])[] {
   const { name, state, services, reason, remarks = [] } = say(container);
   const outcomes = [
     ...services.map((one) => {
-      const reach = one.reach === undefined ? '' : `; ${say(REACH_TEXT[one.reach])}`;
+      const reach = one.reach === undefined ? '' : `; ${say(reachText(one.reach, one.admitted))}`;
       return `${one.name} → ${endpoint(one.address, one.port)}: ${say(STATUS[shownStatus(one)] ?? one.status)}${reach}`;
     }),
+    ...portLines(container).map((one) => say(msg`port ${one.name}: ${reachText(one.reach, one.admitted)}`)),
+    ...portNotes(container).map((note) => say(note)),
     ...(reason === undefined ? [] : [reason]),
     ...remarks.map((remark) => `${say(msg`remark:`)} ${remark}`),
   ];
@@ -60,7 +63,7 @@ function hostLines(host: HostContainers, file: string, style: Style): string[] {
     if (one?.refused || one?.crash || one?.services.map(shownStatus).includes('critical'))
       return style('red', line);
     if (one?.remarks !== undefined) return style('yellow', line);
-    return one?.services.length === 0 ? style('dim', line) : line;
+    return one?.services.length === 0 && one.ports?.length === 0 ? style('dim', line) : line;
   });
   return [
     `${style('cyan', host.host)}  ${host.node}`,
@@ -72,6 +75,7 @@ function hostLines(host: HostContainers, file: string, style: Style): string[] {
       `  ${style('yellow', msg`stale:`)} ${name} → ${endpoint(address, port)}. ${reason}`,
       `    ${commandLine(['raftyard', 'containers', file, '--node', host.node, '--deregister', id])}`,
     ]),
+    ...gatewayNotes(host).map((note) => `  ${style('yellow', msg`remark:`)} ${say(note)}`),
     ...(host.problem === undefined ? [] : [`  ${style('red', msg`problem:`)} ${say(host.problem)}`]),
   ];
 }

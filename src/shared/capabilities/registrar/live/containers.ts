@@ -1,9 +1,9 @@
 /** The containers of a cluster's hosts with their services, as `raftyard containers` and the window show them. */
-import type { Reach } from '../../../probes/reach.js';
+import type { PortReach, Reach } from '../../../probes/reach.js';
 import type { Message, Text } from '../../../text/index.js';
 
 /** A service instance defined by a container's labels. */
-export interface ContainerService {
+export interface ContainerService extends Partial<Omit<PortReach, 'reach'>> {
   readonly id: string;
   readonly name: string;
   readonly address: string;
@@ -19,8 +19,15 @@ export interface ContainerService {
   readonly redeploying?: true;
   /** Who can reach it, as far as its host can tell; absent if nothing listens on its port. */
   readonly reach?: Reach;
-  /** Its ports on the host that are not private. */
-  readonly openPorts?: readonly number[];
+}
+
+/** A port of the host that leads to a container. */
+export interface ListedPort extends PortReach {
+  readonly port: number;
+  /** `tcp`, `udp` or `sctp`. */
+  readonly protocol: string;
+  /** The port inside the container; absent if the container is on the host's network. */
+  readonly containerPort?: number;
 }
 
 export type ShownStatus = ContainerService['status'] | 'none' | 'maintenance' | 'redeploying';
@@ -56,6 +63,10 @@ export interface ListedContainer {
   /** Docker's state: `running`, `exited`, `paused` … */
   readonly state: string;
   readonly services: readonly ContainerService[];
+  /** Its published ports, or those on which it listens on the host's network, in ascending order; also those of its services. */
+  readonly ports?: readonly ListedPort[];
+  /** Present in place of `ports` if it is on the host's network, and its sockets could not be read. */
+  readonly portsUnknown?: true;
   /** Why it has no service, or why one of its ports has none; absent if there is nothing to explain. */
   readonly reason?: Message;
   /** Its labels define a service but are invalid or not allowed. */
@@ -100,7 +111,7 @@ export interface ClusterContainers {
 }
 
 /** Lower is more urgent. */
-function rank({ refused, crash, services, reason, remarks }: ListedContainer): number {
+function rank({ refused, crash, services, reason, remarks, own, ports = [] }: ListedContainer): number {
   if (
     refused ||
     crash !== undefined ||
@@ -108,7 +119,7 @@ function rank({ refused, crash, services, reason, remarks }: ListedContainer): n
   )
     return 0;
   if (remarks !== undefined || services.some(({ status }) => status !== 'passing')) return 1;
-  if (services.length === 0) return 4;
+  if (services.length === 0) return own !== true && ports.some(({ reach }) => reach === 'internet') ? 2 : 4;
   return reason === undefined ? 3 : 2;
 }
 

@@ -1,0 +1,50 @@
+/** The ports of a container as `raftyard containers` and the window show them. Pure. */
+import { groupBy } from '../../../group-by.js';
+import type { PortReach } from '../../../probes/reach.js';
+import { containerReachNotes, hostReachNotes } from '../../../probes/reach-text.js';
+import { type Message, msg } from '../../../text/index.js';
+import { portEntries } from '../../../values/index.js';
+import type { HostContainers, ListedContainer } from './containers.js';
+
+export interface PortLine extends Pick<PortReach, 'reach'> {
+  /** Such as `6379/tcp` or `10000-10100/udp`. */
+  readonly name: string;
+  readonly admitted: readonly string[] | undefined;
+  /** The entries of `privatePorts` that would close it. */
+  readonly entries: readonly string[];
+}
+
+/** Returns the ports that no line of a service shows. A long run of ports with the same reach takes one line. */
+export function portLines({ ports = [], services }: ListedContainer): PortLine[] {
+  const others = ports.filter(
+    ({ port }) => !services.some((one) => one.port === port && one.reach !== undefined),
+  );
+  const alike = groupBy(others, ({ protocol, reach, admitted, openPorts }) =>
+    [protocol, reach, admitted, openPorts.length].join(' '),
+  );
+  return [...alike.values()]
+    .flatMap((same) => {
+      const [{ protocol, reach, admitted, openPorts }] = same;
+      return portEntries(same.map(({ port }) => port)).map((entry) => ({
+        name: `${entry}/${protocol}`,
+        reach,
+        admitted,
+        entries: openPorts.length === 0 ? [] : [entry],
+      }));
+    })
+    .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
+}
+
+const reachesOf = ({ services, ports = [] }: ListedContainer) => [...services, ...ports];
+
+/** Returns why a container's ports are unknown, or cannot be made private as they are. */
+export const portNotes = (container: ListedContainer): Message[] => [
+  ...(container.portsUnknown
+    ? [msg`Its ports on the host’s network are unknown. Reading them needs root, or sudo without a password.`]
+    : []),
+  ...containerReachNotes(reachesOf(container)),
+];
+
+/** Returns the sentences about other members through which a host's private ports are, or may be, open. */
+export const gatewayNotes = ({ containers }: Pick<HostContainers, 'containers'>): Message[] =>
+  hostReachNotes(containers.flatMap(reachesOf));

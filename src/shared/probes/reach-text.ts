@@ -1,0 +1,56 @@
+/** Says who can reach a port, and what keeps it from being private. Pure. */
+
+import { firstOf, type Message, msg, plural } from '../text/index.js';
+import type { PortReach, Reach } from './reach.js';
+
+type Found = Partial<PortReach>;
+
+const TEXT: Readonly<Record<Reach, (admitted: ReturnType<typeof firstOf>) => Message>> = {
+  host: () => msg`only its host`,
+  cluster: () => msg`private`,
+  addresses: (admitted) => msg`private, and open to ${admitted}`,
+  networks: (admitted) => msg`private to the cluster and ${admitted}`,
+  firewall: () => msg`as the firewall allows`,
+  network: () => msg`open to the host’s networks`,
+  internet: () => msg`open to the internet`,
+  unknown: () => msg`access unknown`,
+};
+
+export const reachText = (reach: Reach, admitted: readonly string[] = []): Message =>
+  TEXT[reach](firstOf(admitted, 5));
+
+export const FIXED_PORT_ADVICE = msg`Docker chooses its port anew at each start. To keep it private, publish a fixed port, and add that to privatePorts.`;
+
+export const directAdvice = (networks: readonly string[]): Message =>
+  msg`It is also open at its own address on ${networks}, where the host’s rules do not apply. To keep it private, disconnect it from there.`;
+
+function among(all: readonly Found[], key: 'directNetworks' | 'gateways' | 'uncheckedHosts'): string[] {
+  return [...new Set(all.flatMap((one) => one[key] ?? []))];
+}
+
+/** Returns why `privatePorts` alone cannot close these ports of one container. */
+export function containerReachNotes(all: readonly Found[]): Message[] {
+  const networks = among(all, 'directNetworks');
+  return [
+    ...(all.some(({ chosenPorts }) => chosenPorts !== undefined) ? [FIXED_PORT_ADVICE] : []),
+    ...(networks.length === 0 ? [] : [directAdvice(networks)]),
+  ];
+}
+
+/** Returns what other members do to these ports of one host. */
+export function hostReachNotes(all: readonly Found[]): Message[] {
+  const unchecked = among(all, 'uncheckedHosts');
+  const hosts = firstOf(unchecked, 5);
+  const notChecked = plural(
+    unchecked.length,
+    msg`${hosts} could not be checked. If it masquerades for other machines, they may reach this host’s private ports.`,
+    msg`${hosts} could not be checked. If one of them masquerades for other machines, those may reach this host’s private ports.`,
+  );
+  return [
+    ...among(all, 'gateways').map(
+      (gateway) =>
+        msg`${gateway} masquerades for other machines, so they can reach this host’s private ports. Apply the document to stop that.`,
+    ),
+    ...(unchecked.length === 0 ? [] : [notChecked]),
+  ];
+}
