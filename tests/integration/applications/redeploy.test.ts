@@ -1,5 +1,6 @@
 /** The program `redeploy` on a secured cluster, judged by a client that calls the service by name and never retries. */
-import { readFileSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import type { ClusterSecrets } from '../../../src/main/engine/index.js';
@@ -20,6 +21,7 @@ import {
   CONSUL,
   destroyAll,
   onHost,
+  range,
   rangeDocument,
   reboot,
   rootScript,
@@ -299,6 +301,47 @@ more.it.each([
   await on('docker03', `kill -9 ${await started(args, text)}`);
   await settled();
   expect((await redeploy('docker03', 'web,api ship api 8091 three')).code).toBe(0);
+});
+
+more.it('leaves the queue when it is killed there', async () => {
+  const first = await on(
+    'docker02',
+    `setsid ${REDEPLOY} --wait 600 web true </dev/null >/dev/null 2>&1 & echo $!`,
+  );
+  await eventually(() => listed('web')).not.toContain('node2:web:80');
+  await on(
+    'docker03',
+    `kill -9 ${await started('web touch /tmp/never', 'Waiting for the redeploy on node2')}`,
+  );
+  await on('docker02', `kill -9 ${first}`);
+  expect((await redeploy('docker01', 'web true')).code).toBe(0);
+  await settled();
+  await on('docker03', 'test ! -e /tmp/never');
+});
+
+more.it.each(['-tt', '-T'])('puts the instance back when a session of ssh %s drops', async (terminal) => {
+  const { sshPort, hostKey } = range.hosts[2] ?? {};
+  const known = join(computer.home, 'openssh_known_hosts');
+  writeFileSync(known, `[127.0.0.1]:${sshPort} ${hostKey}\n`);
+  const options = [
+    terminal,
+    '-i',
+    range.identity,
+    '-p',
+    String(sshPort),
+    '-o',
+    `UserKnownHostsFile=${known}`,
+  ];
+  const session = spawn('ssh', [...options, 'root@127.0.0.1', `${REDEPLOY} --wait 15 web true`], {
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
+  try {
+    await eventually(() => listed('web')).not.toContain('node3:web:80');
+  } finally {
+    session.kill('SIGKILL');
+  }
+  await settled();
+  expect((await redeploy('docker02', 'web true')).code).toBe(0);
 });
 
 more.it('loses its lease while it is suspended, and then runs nothing', async () => {

@@ -116,6 +116,8 @@ it('deploys the default cluster with the scripts alone', async () => {
   expect(await operator.follow([2, 3, 4])).toContain('A container resolves consul.service.consul');
   await startWeb();
   await reachesWeb();
+  await on(SECOND, '/opt/consul/redeploy --last --wait 1 web docker restart web');
+  await reachesWeb();
   for (const server of more.MORE ? operator.hosts : [FIRST])
     await on(
       server,
