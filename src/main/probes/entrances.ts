@@ -12,8 +12,12 @@ import { parseListeners } from './network.js';
 type Container = Docker.ContainerInspectInfo;
 type Bindings = Readonly<Record<string, readonly Docker.PortBinding[] | null>>;
 
-/** Prints the ports that Docker and the kernel choose from, and the processes of the containers whose IDs are the arguments. */
-export const ENTRANCES_SCRIPT = `lines port-range "$(cat /proc/sys/net/ipv4/ip_local_port_range 2>/dev/null)"
+/** Prints the ports that Docker and the kernel choose from. */
+export const PORT_RANGE_SCRIPT =
+  'lines port-range "$(cat /proc/sys/net/ipv4/ip_local_port_range 2>/dev/null)"';
+
+/** Also prints the processes of the containers whose IDs are the arguments. */
+export const ENTRANCES_SCRIPT = `${PORT_RANGE_SCRIPT}
 if [ $# -gt 0 ] && [ "$(id -u)" = 0 ]; then
   lines process "$(grep -s -H -o -m 1 -F -e "$(printf '%s\\n' "$@")" /proc/[0-9]*/cgroup)"
 fi`;

@@ -4,13 +4,14 @@ import type Docker from 'dockerode';
 import { PRIVATE_LISTS, RULES_VERSION } from '../../../shared/capabilities/port-guard/desired/guard.js';
 import { cleanField } from '../../../shared/clean.js';
 import { groupBy } from '../../../shared/group-by.js';
-import type { PrivatePortFacts } from '../../../shared/plan/capability-data/port-guard.js';
+import type { PrivatePortFacts, Published } from '../../../shared/plan/capability-data/port-guard.js';
 import { GATEWAY_BRIDGE } from '../../../shared/shell/bridge-rules.js';
 import { allNodes, wanAddress } from '../../../shared/topology/create.js';
 import { defined } from '../../../shared/values/defined.js';
 import {
   canonicalAddress,
   canonicalNetwork,
+  coversPort,
   isIpAddress,
   portRange,
   subtractPorts,
@@ -20,6 +21,7 @@ import { nameOf } from '../../host/docker/name.js';
 import { type Sections, sections } from '../../host/script-sections.js';
 import { eachContainer } from '../../probes/container/each-container.js';
 import { containerSourceOn } from '../../probes/container-source.js';
+import { PORT_RANGE_SCRIPT, publishedPortsOf } from '../../probes/entrances.js';
 import { MASQUERADE_SCRIPT, parseMasquerade } from '../../probes/masquerade.js';
 import { parseSources } from '../../probes/network.js';
 import { namedBridges } from '../../probes/own-host.js';
@@ -52,6 +54,7 @@ fi
 lists_mangle() { "$1" -w -t mangle -S INPUT >/dev/null 2>&1; }
 if [ "$(id -u)" = 0 ] && ! nft list tables >/dev/null 2>&1 && ! each_family lists_mangle; then echo private=impossible; fi
 ${MASQUERADE_SCRIPT}
+${PORT_RANGE_SCRIPT}
 `;
 
 const isPorts = (entry: string): boolean => portRange(entry) !== undefined;
@@ -116,23 +119,27 @@ function containerSourcesOf({ topology, output }: InspectedHost): string[] {
   return [...new Set(found)];
 }
 
-/** Docker lists the ports of running containers only, so the others are inspected. */
-async function publishedOn(engine: Engine): Promise<NonNullable<PrivatePortFacts['published']>> {
-  const all = await eachContainer(await engine.containers(), async ({ Id, State, Names, Ports }) => {
-    const info = State === 'running' ? null : await engine.container(Id);
+/** Docker lists only the present ports of running containers. A stopped one, and one that has a private port, is inspected. */
+async function publishedOn(engine: Engine, all: Sections, wanted: readonly string[]): Promise<Published[]> {
+  const found = await eachContainer(await engine.containers(), async ({ Id, State, Names, Ports }) => {
+    const present = (Ports ?? []).map(({ PublicPort }) => PublicPort);
+    const isRunning = State === 'running';
+    const info =
+      isRunning && !present.some((port) => coversPort(wanted, port)) ? null : await engine.container(Id);
     const bindings = Object.values<Docker.PortBinding[] | null>(info?.HostConfig.PortBindings ?? {}).flatMap(
-      (some) => some ?? [],
+      (some) => (isRunning ? [] : (some ?? [])),
     );
-    const ports = [
-      ...(Ports ?? []).map(({ PublicPort }) => String(PublicPort)),
-      ...bindings.map(({ HostPort = '' }) => HostPort),
-    ];
+    const ports = [...present.map(String), ...bindings.map(({ HostPort = '' }) => HostPort)];
+    const chosen = (info === null ? [] : publishedPortsOf(info, [], all)).flatMap(({ port, entrances }) =>
+      [...new Set(entrances.flatMap(({ choices = [] }) => choices))].map((among) => ({ port, among })),
+    );
     return {
       container: cleanField(nameOf({ Name: Names[0] ?? Id }), 100),
       ports: [...new Set(ports.filter(isPorts))],
+      ...(chosen.length > 0 && { chosen }),
     };
   });
-  return all.filter(({ ports }) => ports.length > 0);
+  return found.filter(({ ports }) => ports.length > 0);
 }
 
 /** Reads what a private port must not close: the port of this login, and the tunnels. */
@@ -191,7 +198,7 @@ export async function privatePortFacts(
   const hasPorts = wantsPorts || (script.installed?.ports.length ?? 0) > 0;
   const [ways, published] = await Promise.all([
     wantsPorts ? waysIn(inspection) : undefined,
-    hasPorts && engine !== undefined ? publishedOn(engine) : undefined,
+    hasPorts && engine !== undefined ? publishedOn(engine, all, node?.privatePorts?.ports ?? []) : undefined,
   ]);
   const own = inspection.facts.addresses.map(({ address }) => address);
   const masquerades = parseMasquerade(all, namedBridges(networks), own) ?? [];
