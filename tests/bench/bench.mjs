@@ -110,6 +110,10 @@ const PARTS = {
     const text = rangeTopology(RANGE, { firewall: 'open', servers: 1, clients: 1, image });
     return (await import('./lib/private-ports.mjs')).privatePortsPart(hosts, text, image, rounds);
   },
+  async idle(hostsOf, _folder, rounds) {
+    const hosts = await hostsOf(3);
+    return (await import('./lib/idle.mjs')).idlePart(hosts, givenImage(hosts), rounds);
+  },
   'open-clusters': async (_hostsOf, folder, rounds) =>
     (await import('./lib/open-clusters.mjs')).openClustersPart(folder, rounds),
   async 'host-checks'(hostsOf, _folder, rounds) {

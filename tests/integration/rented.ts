@@ -197,12 +197,12 @@ export class Stranger {
     readonly address: string,
   ) {}
 
-  /** Starts it, until the end of the test file. It has no route beyond the range. */
-  static async start(): Promise<Stranger> {
+  /** Starts it, until the end of the test file. It has no route beyond the range. @param last the end of its address */
+  static async start(last = 250): Promise<Stranger> {
     const { Image, NetworkSettings } = await outer.getContainer(rangeHost('docker01').container).inspect();
     const [network = ''] = Object.keys(NetworkSettings.Networks);
-    const address = publicAddress('docker01').replace(/\d+$/, '250');
-    const name = `stranger-${network}`;
+    const address = publicAddress('docker01').replace(/\d+$/, String(last));
+    const name = `stranger-${last}-${network}`;
     // A run that was killed may have left one at this address.
     await outer
       .getContainer(name)
@@ -226,6 +226,10 @@ export class Stranger {
     const stranger = new Stranger(container.id, address);
     await stranger.run(`ip route del default; ip addr add ${ipv6Of(address)}/64 dev eth0 nodad`);
     return stranger;
+  }
+
+  get ipv6Address(): string {
+    return ipv6Of(this.address);
   }
 
   run(script: string): Promise<string> {

@@ -3,18 +3,21 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { listContainers } from '../../../src/main/capabilities/registrar/list.js';
 import type { ClusterSecrets } from '../../../src/main/engine/secrets/index.js';
+import { lookUpFrom } from '../../../src/main/features/lookup/path/trace.js';
 import { preparePracticeHosts } from '../../../src/main/range/capability-images.js';
 import {
   guardLayout,
+  privateTableOf,
   removalCommands,
 } from '../../../src/shared/capabilities/port-guard/desired/guard.js';
 import { WRITE_TOKEN } from '../../../src/shared/desired/index.js';
-import { english } from '../../../src/shared/text/index.js';
+import { english, renderMessages } from '../../../src/shared/text/index.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../temporary.js';
 import { guardTraces, inContainer, onNewNetwork } from '../container-api.js';
 import { install } from '../packages.js';
+import { DB_PORT, expectTrueReach, removeKinds, shownPorts, startKinds } from '../reach-table.js';
 import {
   dropping,
   ECHO_PORT,
@@ -60,6 +63,8 @@ const CACHE_ADDRESS = '172.29.0.9';
 let topology: Topology;
 let secrets: ClusterSecrets;
 let stranger: Stranger;
+/** An outside machine that some entries admit. */
+let backup: Stranger;
 
 const tcp = (address: string, port: number): Target => `tcp/${address}/${port}`;
 const udp = (address: string, port: number): Target => `udp/${address}/${port}`;
@@ -91,6 +96,16 @@ async function apply(change: Partial<Topology>) {
 const untilCalled = (): Promise<unknown> =>
   until('the private service', 90_000, () => isCalled(CALLER, 'caller', 'cache.service.consul', CACHE_PORT));
 
+/** Returns what `lookup --from` finds broken between a host's container and the private service. */
+async function causeFrom(host: string): Promise<string> {
+  const { path } = await operationsOn(topology, secrets).open(
+    topology,
+    (access) => lookUpFrom(access, 'cache.service.consul', {}, { host, container: 'caller' }),
+    { signal: new AbortController().signal },
+  );
+  return JSON.stringify(renderMessages(path?.hops.filter(({ state }) => state === 'broken')));
+}
+
 async function expectPrivate(): Promise<void> {
   await untilCalled();
   expect(await stranger.reaches([...PRIVATE, ...PUBLIC])).toEqual(PUBLIC.toSorted());
@@ -100,6 +115,80 @@ async function expectPrivate(): Promise<void> {
   });
   const services = hosts.flatMap(({ containers }) => containers.flatMap((one) => one.services));
   expect(services.map(({ name, reach }) => `${name} ${reach}`)).toEqual(['cache cluster', 'web network']);
+}
+
+/** The second host is a NAT gateway, through which both outside machines route to two addresses of the first. */
+async function expectGuardedGateway(): Promise<void> {
+  const floating = publicAddress(HOME).replace(/\d+$/, '241');
+  const addresses = [publicAddress(HOME), floating];
+  const routes = (verb: string) =>
+    Promise.all(
+      [stranger, backup].map((one) =>
+        one.run(
+          addresses.map((address) => `ip route ${verb} ${address} via ${publicAddress(CALLER)}`).join('; '),
+        ),
+      ),
+    );
+  const gateway = (flag: string): string =>
+    `iptables -t nat ${flag} POSTROUTING -o eth0 -j MASQUERADE; iptables ${flag} FORWARD -i eth0 -o eth0 -j ACCEPT`;
+  const at = (...ports: number[]) =>
+    addresses.flatMap((address) => ports.map((port) => tcp(address, port))).sort();
+  const targets = at(8301, CACHE_PORT, DB_PORT, WEB_PORT);
+  const reachOfCache = async () =>
+    (await shownPorts(topology, secrets)).get('cache')?.map(({ reach }) => reach);
+  const { unit, script } = guardLayout(topology.id, topology.workdir);
+  await onRented(HOME, `ip addr add ${floating}/32 dev eth0`);
+  await onRented(
+    CALLER,
+    `sysctl -qw net.ipv4.conf.all.send_redirects=0 net.ipv4.conf.eth0.send_redirects=0; ${gateway('-I')}`,
+  );
+  await routes('add');
+  try {
+    await onRented(CALLER, `systemctl stop ${unit}; sh ${script} --remove`);
+    expect(await stranger.reaches(targets)).toEqual(targets);
+    expect(await reachOfCache()).toEqual(['network']);
+    await apply({});
+    expect(await stranger.reaches(targets)).toEqual(at(WEB_PORT));
+    expect(await backup.reaches(targets)).toEqual(at(DB_PORT, WEB_PORT));
+    expect(await reachedFrom(CALLER, targets, 'caller')).toEqual(targets);
+    expect(await reachOfCache()).toEqual(['cluster']);
+    // A member behind the gateway.
+    await onRented(THIRD, `ip route add ${floating} via ${publicAddress(CALLER)}`);
+    expect(await reachedFrom(THIRD, targets, 'caller')).toEqual(targets);
+  } finally {
+    await routes('del');
+    await onRented(THIRD, `ip route flush ${floating}`);
+    await onRented(CALLER, gateway('-D'));
+    await onRented(HOME, `ip addr del ${floating}/32 dev eth0`);
+  }
+}
+
+/** Admits the backup server to two ports, one of them the host's own, and compares each kind of container. */
+async function expectEachKind(): Promise<void> {
+  const before = topology.privatePorts ?? [];
+  const entries = await startKinds(backup);
+  const echo = { port: String(ECHO_PORT), from: [backup.address, backup.ipv6Address] };
+  try {
+    const { plan } = await apply({ privatePorts: [...before, ...entries, echo] });
+    const asked = plan.issues.filter(
+      ({ code, host }) => /^private-(from|chosen)$/.test(code) && host === HOME,
+    );
+    expect(asked.map(({ message }) => english(message))).toEqual([
+      expect.stringContaining(`at port ${DB_PORT}, which leads to db (${DB_PORT})`),
+      expect.stringContaining(': chosen ('),
+    ]);
+    await expectTrueReach(topology, secrets, { stranger, backup });
+    expect(await backup.reaches(PRIVATE)).toEqual(
+      PRIVATE.filter((target) => target.endsWith(`/${ECHO_PORT}`)).sort(),
+    );
+    expect(await stranger.reaches(PRIVATE)).toEqual([]);
+    await expectNoChange(topology, secrets);
+    await expectGuardedGateway();
+  } finally {
+    await removeKinds();
+  }
+  await apply({ privatePorts: before });
+  expect(await backup.reaches(PRIVATE)).toEqual([]);
 }
 
 async function expectNoConnection(work: () => Promise<unknown>): Promise<void> {
@@ -181,7 +270,12 @@ beforeAll(async () => {
   topology = { ...read, ...SHORT_TIMERS, ...STEADY_LEADER };
   secrets = await secretsFor(topology);
   await bareHosts(topology);
-  [stranger] = await Promise.all([Stranger.start(), rentServers(), preparePracticeHosts(topology)]);
+  [stranger, backup] = await Promise.all([
+    Stranger.start(),
+    Stranger.start(251),
+    rentServers(),
+    preparePracticeHosts(topology),
+  ]);
   // Docker tests once whether it can publish ports on IPv6.
   await onRented(HOME, RESTART_DOCKER);
   // Hosts with containers keep their Docker running.
@@ -252,6 +346,12 @@ describe('private ports', () => {
     await expectNoChange(topology, secrets);
   });
 
+  it(
+    'are shown as private only where they are, admit the backup server, and hold behind a gateway',
+    expectEachKind,
+    600_000,
+  );
+
   it('hold during an update, a flush of the rules and a reboot', async () => {
     await expectNoConnection(async () => {
       await apply({ privatePorts: [...PRIVATE_PORTS, '5432'] });
@@ -261,6 +361,30 @@ describe('private ports', () => {
     await expectPrivate();
   });
 });
+
+more.it(
+  'private ports are shown truly with nftables too, and are restored after a change',
+  async () => {
+    const { script } = guardLayout(topology.id, topology.workdir);
+    await Promise.all(
+      [HOME, CALLER].map((host) => install(topology, host, 'nftables', 'libedit2', 'libbsd0')),
+    );
+    try {
+      await expectEachKind();
+      const table = privateTableOf(guardLayout(topology.id, topology.workdir).name);
+      await expectNoConnection(() =>
+        onRented(
+          HOME,
+          `sleep 15; nft flush chain inet ${table} sources; until sh ${script} --check; do sleep 1; done`,
+        ),
+      );
+    } finally {
+      await Promise.all([HOME, CALLER].map((host) => onRented(host, 'dpkg --purge nftables')));
+    }
+    await apply({});
+  },
+  600_000,
+);
 
 const FIREWALLS = [
   {
@@ -335,6 +459,25 @@ describe('a server’s address', () => {
     await expectSettled();
   }, 600_000);
 
+  more.it('admits the containers of a member that sends from a floating address', async () => {
+    const [floating, first] = [privateAddress(CALLER), leased(CALLER, 60)];
+    await onRented(
+      CALLER,
+      `ip addr flush dev private0; ip addr add ${first}/24 dev private0; ip addr add ${floating}/24 dev private0
+ip route add ${privateAddress(HOME)} dev private0 src ${floating}`,
+    );
+    const cache = [tcp(privateAddress(HOME), CACHE_PORT)];
+    expect([await reachedFrom(CALLER, cache), await reachedFrom(CALLER, cache, 'caller')]).toEqual([
+      cache,
+      [],
+    ]);
+    expect(await causeFrom(CALLER)).toContain(`but the containers of ${CALLER} send from ${first}`);
+    await apply({});
+    await untilCalled();
+    await onRented(CALLER, `ip addr flush dev private0; ip addr add ${floating}/24 dev private0`);
+    await apply({});
+  });
+
   more.it(
     'moves on the other hosts too, after which no public address is admitted',
     async () => {
@@ -378,6 +521,8 @@ describe('a server’s address', () => {
 });
 
 it('destroy keeps the ports that are still in use private, and says how to open them', async () => {
+  // This range has the port of the resolver, which destroy removes.
+  await apply({ privatePorts: [...(topology.privatePorts ?? []), '23-79'] });
   await onRented(CALLER, 'systemctl stop raftyard-test-echo');
   await onRented(HOME, 'docker stop -t 0 cache');
   const { summary } = await runChange(topology, { kind: 'destroy', keepData: false }, { secrets });
