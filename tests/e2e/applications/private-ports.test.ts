@@ -1,4 +1,4 @@
-/** The window offers a private network, and keeps a service private. */
+/** The window offers a private network, and keeps services and unlabeled ports private. */
 import { beforeAll, expect, onTestFinished } from 'vitest';
 import { HOSTS, onRented, privateAddress, publicAddress, rentServers } from '../../integration/rented.js';
 import { more } from '../../integration/steps.js';
@@ -63,5 +63,66 @@ more.describe('on rented servers', () => {
     await services.tab('Containers');
     await reach.getByText('private', { exact: true }).waitFor({ timeout: 60_000 });
     expect(await reach.getByTestId('keep-private').count()).toBe(0);
+  });
+
+  it('every port of an unlabeled container has its reach', { timeout: 600_000 }, async ({
+    page,
+    main,
+    plan,
+    services,
+    inspector,
+  }) => {
+    const serve = (name: string, options: string, port = 80): string =>
+      `docker run -d --init --name ${name} ${options} --entrypoint httpd ${CONSUL} -f -p ${port}`;
+    await onRented('docker01', 'ip addr replace 203.0.113.5/32 dev private0');
+    await main.show('Topology');
+    await inspector.open('network');
+    const field = page.getByRole('textbox', { name: 'Private ports' });
+    await field.fill('5432 from 192.0.2.50');
+    await field.blur();
+    await field.fill(`${await field.inputValue()}\n7000\n9000-9001`);
+    await plan.make();
+    expect(await plan.apply()).toBe('done');
+    await onRented(
+      'docker01',
+      [
+        serve('redis', '-p 6379:80 -p 6380:81/udp'),
+        serve('db', '-p 5432:80'),
+        serve('ranged', '-p 9000-9009:80'),
+        serve('direct', '--net host', 6390),
+        serve('dual', '-p 7000:80'),
+        'docker network create -d macvlan -o parent=private0 --subnet 172.30.9.0/24 lan',
+        'docker network connect lan dual',
+      ].join('; '),
+    );
+    onTestFinished(async () => {
+      await onRented('docker01', 'docker rm -f dual; docker network rm lan');
+    });
+    await main.show('Overview');
+    await page
+      .getByText('redis is open on a public address of docker01, at port 6379, 6380')
+      .first()
+      .waitFor({ timeout: 120_000 });
+    await main.show('Services');
+    await services.tab('Containers');
+    const port = (name: string) => page.getByTestId(new RegExp(`^reach-${name}$`));
+    await port('5432/tcp').getByText('private, and open to 192.0.2.50').waitFor({ timeout: 60_000 });
+    const shown = async (name: string) => [
+      await port(name).getAttribute('data-reach'),
+      await port(name).getByTestId('keep-private').count(),
+    ];
+    for (const name of ['6379/tcp', '6380/udp', '6390/tcp'])
+      expect(await shown(name), name).toEqual(['internet', 1]);
+    expect(await shown('900./tcp')).toEqual(['internet', 0]);
+    expect(await page.getByTestId('container-ranged').textContent()).toContain('publish a fixed port');
+    expect(await shown('7000/tcp')).toEqual(['network', 0]);
+    expect(await page.getByTestId('container-dual').textContent()).toContain('its own address on lan');
+    await port('6379/tcp').getByTestId('keep-private').click();
+    await plan.issue('private-ports').waitFor({ timeout: 120_000 });
+    expect(await plan.apply()).toBe('done');
+    await main.show('Services');
+    await services.tab('Containers');
+    await port('6379/tcp').getByText('private', { exact: true }).waitFor({ timeout: 60_000 });
+    expect(await shown('5432/tcp')).toEqual(['addresses', 0]);
   });
 });

@@ -99,16 +99,18 @@ export function ContainerRow({ container, host, node, datacenter, liveState }: C
             )}
           </Fragment>
         ))}
-        {portLines(container).map((line) => (
-          <Reach key={`${line.name} ${line.reach}`} {...line}>
-            <span className="mono">{line.name}</span>
-          </Reach>
-        ))}
-        {portNotes(container).map((note) => (
-          <div key={note.template} className={`muted ${styles.reach}`} data-testid="port-note">
-            {say(note)}
-          </div>
-        ))}
+        <div className={styles.ports}>
+          {portLines(container).map((line) => (
+            <Reach key={`${line.name} ${line.reach}`} {...line}>
+              <span className="mono">{line.name}</span>
+            </Reach>
+          ))}
+          {portNotes(container).map((note) => (
+            <div key={note.template} className="muted" data-testid="port-note">
+              {say(note)}
+            </div>
+          ))}
+        </div>
         {verdicts.map((verdict) => (
           <Fragment key={verdict.service}>
             <div className={styles.state} data-testid="container-verdict">
