@@ -160,7 +160,9 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'registrar-lagging': () => [{ kind: 'page', page: 'services' }, PLAN],
   'resolver-down': suggestedOrPlan,
   'containers-blocked': (problem) => [PLAN, place(problem)],
-  'service-public': ({ privatePorts = [] }) => [{ kind: 'keep-private', entries: privatePorts }],
+  'service-public': ({ privatePorts = [] }) => [
+    privatePorts.length === 0 ? { kind: 'containers' } : { kind: 'keep-private', entries: privatePorts },
+  ],
   'resolver-upstream': (problem) => [PLAN, place(problem)],
   'resolver-silent': (problem) => [PLAN, place(problem)],
   'dns-musl': { manual: msg`Raftyard adds resolvers only if the document has dns.resolver: true.` },

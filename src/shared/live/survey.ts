@@ -225,8 +225,17 @@ const failedContainer = z.object({
 });
 export type FailedContainer = z.output<typeof failedContainer>;
 
-/** `ports`: the entries of `privatePorts` that would close it. */
-const publicService = z.object({ service: name, ports: names, muted: flag });
+/** A service, or a container with ports that belong to no service. */
+const publicService = z.object({
+  service: name,
+  /** The entries of `privatePorts` that would close its fixed ports. */
+  ports: names,
+  /** The ports that Docker has chosen. */
+  chosen: names.exactOptional(),
+  /** The macvlan and ipvlan networks of its container. */
+  networks: names.exactOptional(),
+  muted: flag,
+});
 export type PublicService = z.output<typeof publicService>;
 
 const host = z.object({
