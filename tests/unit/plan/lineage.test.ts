@@ -147,6 +147,7 @@ describe('a datacenter that has run', () => {
     expect(warns({ known })).toBe(true);
     expect(warns({ known: { lineages: [], deployed: true } })).toBe(true);
     expect(warns({ known }, deployed(topology))).toBe(false);
+    expect(warns({ known }, withUnreachable(bareFacts(topology), 'docker01'))).toBe(false);
     expect(warns({ known, startEmpty: ['dc1'] })).toBe(false);
     expect(warns({ known: { ...known, unfinished: 'first' } })).toBe(false);
     expect(warns({ known: { lineages: [lineageOf({})] } })).toBe(false);

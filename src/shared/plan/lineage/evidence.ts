@@ -134,7 +134,11 @@ export function emptyStartBlocker(draft: Draft, own: readonly DesiredNode[], nam
  * Returns the warning for a cluster that this computer knows as deployed, although none of the document's hosts has anything of it. The
  * hosts cannot tell whether they were wiped, or whether another computer moved the cluster and removed them.
  */
-export function secondClusterWarning({ topology, facts, options }: Draft): PlanIssue | null {
+export function secondClusterWarning({ topology, facts, options, nodes }: Draft): PlanIssue | null {
+  // A server's host that cannot be read has a blocker of its own, and may well have the cluster.
+  const isUnread = (host: string): boolean =>
+    facts[host]?.reachable !== true || hasUnusableDocker(facts[host]);
+  if (nodes.some(({ role, host }) => role === 'server' && isUnread(host))) return null;
   const { known, startEmpty = [] } = options;
   if (known === undefined || startEmpty.length > 0 || hostsOfCluster(topology, facts).length > 0) return null;
   const ran = currentLineages(known).some((one) => one.id !== known.unfinished && sharesHost(one, topology));
