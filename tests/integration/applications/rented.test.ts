@@ -365,13 +365,13 @@ describe('private ports', () => {
 more.it(
   'private ports are shown truly with nftables too, and are restored after a change',
   async () => {
-    const { script } = guardLayout(topology.id, topology.workdir);
+    const { name, script, unit } = guardLayout(topology.id, topology.workdir);
     await Promise.all(
       [HOME, CALLER].map((host) => install(topology, host, 'nftables', 'libedit2', 'libbsd0')),
     );
     try {
       await expectEachKind();
-      const table = privateTableOf(guardLayout(topology.id, topology.workdir).name);
+      const table = privateTableOf(name);
       await expectNoConnection(() =>
         onRented(
           HOME,
@@ -379,7 +379,7 @@ more.it(
         ),
       );
     } finally {
-      await Promise.all([HOME, CALLER].map((host) => onRented(host, 'dpkg --purge nftables')));
+      await Promise.all([HOME, CALLER].map((host) => onRented(host, `dpkg --purge nftables; systemctl restart ${unit}`)));
     }
     await apply({});
   },
