@@ -38,6 +38,7 @@ export const AVAILABILITY = [
       'status',
       'doctor',
       'watch',
+      'mute',
       'history',
       'lookup',
       'logs',

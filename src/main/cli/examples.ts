@@ -36,6 +36,7 @@ export const EXAMPLES: Readonly<Record<string, string>> = {
   doctor: '--host root@10.0.0.1 --host root@10.0.0.2',
   logs: 'shop.raftyard node2 --follow',
   watch: 'shop.raftyard --until-problem',
+  mute: 'shop.raftyard',
   drift: 'shop.raftyard',
   history: 'shop.raftyard',
   consul: 'shop.raftyard -- members',

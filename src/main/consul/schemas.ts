@@ -183,6 +183,9 @@ export const check = z
     ServiceName: text,
     Output: words,
     Notes: words,
+    /** Only the catalog has them. */
+    CreateIndex: number.optional(),
+    ModifyIndex: number.optional(),
   })
   .transform((c) => ({
     node: c.Node,
@@ -195,6 +198,9 @@ export const check = z
     output: c.Output,
     /** The check's description; in maintenance mode, the reason. */
     notes: c.Notes,
+    ...(c.Status === 'critical' &&
+      c.Output === '' &&
+      c.ModifyIndex !== c.CreateIndex && { hasChanged: true }),
   }));
 /** Compiled, because a cluster can have thousands of checks. */
 const allChecks = z.compile(list(check));

@@ -111,6 +111,7 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
     label: msg`Keep MinQuorum at the number of servers`,
     run: () => showPlan({ ...applyOptions(), minQuorum: true }),
   },
+  mute: null,
   'new-id': { label: msg`Give this document a new ID…`, run: askNewId },
   'no-snapshot': {
     label: msg`Plan without a snapshot`,

@@ -1,15 +1,12 @@
-import { setField, valueAt } from '../../shared/topology/index.js';
+import { withMutes } from '../../shared/topology/mute-edits.js';
 import type { Mute } from '../../shared/values/mutes.js';
 import { useDocument } from '../stores/document.js';
 
-function withMute(text: string, entry: Mute): string {
-  const muted = valueAt(text, ['mute']);
-  return Array.isArray(muted)
-    ? setField(text, ['mute', muted.length], { ...entry })
-    : setField(text, ['mute'], [{ ...entry }]);
+/** Adds entries to the document's `mute`, as one step of the undo history. */
+export function addMutes(add: readonly Mute[]): void {
+  useDocument.getState().edit((text) => withMutes(text, { add }));
 }
 
-/** Adds entries to the document's `mute`, as one step of the undo history. */
-export function addMutes(entries: readonly Mute[]): void {
-  useDocument.getState().edit((text) => entries.reduce(withMute, text));
+export function removeMutes(remove: readonly Mute[]): void {
+  useDocument.getState().edit((text) => withMutes(text, { remove }));
 }

@@ -14,7 +14,7 @@ import { useRun } from '../stores/run.js';
 import { type Selected, useUi } from '../stores/ui.js';
 import { diagnose } from './doctor.js';
 import { type HintButton, hintButton } from './hint-actions.js';
-import { addMutes } from './mute.js';
+import { addMutes, removeMutes } from './mute.js';
 import { operateNode, setMaintenance } from './nodes.js';
 import { attempt, notify, notifyError } from './notify.js';
 import { backUp, checkHosts, openService, openServicesTab, showLog } from './pages.js';
@@ -116,6 +116,8 @@ export function buttonOf(remedy: Remedy): HintButton | null {
       return { label: KEEP_PRIVATE, run: () => keepPrivate(remedy.entries) };
     case 'mute':
       return { label: msg`Mute`, run: () => attempt(() => addMutes(remedy.entries)) };
+    case 'unmute':
+      return { label: msg`Remove the mute`, run: () => attempt(() => removeMutes(remedy.entries)) };
     case 'dismiss':
       return {
         label: msg`Dismiss`,

@@ -26,7 +26,7 @@ export const isOutOfSight = ({ code, node }: Cause): boolean =>
 function rankOf(cause: Cause, { problems, causes }: LiveCase, outages: readonly LiveProblem[]): number {
   const { code, explains = () => false } = cause;
   if (!isFault(cause)) return 5;
-  if (isOutOfSight(cause)) return 4;
+  if (isOutOfSight(cause) || code === 'mute-outdated') return 4;
   if (code === 'data-lost') return 0;
   // The lost quorum is the finding that has a repair.
   const isPart =

@@ -40,6 +40,10 @@ export const FAULT_CODES = {
     msg`Save a snapshot, and check the timers on the servers’ hosts.`,
   ),
   ...SIGHT_CODES,
+  'mute-outdated': entry(
+    msg`A muted instance or node has recovered`,
+    msg`Remove its entry, so that the next failure is reported.`,
+  ),
 } as const;
 
 export const RISK_CODES = { ...LOAD_RISKS, ...SERVICE_RISKS, ...PATH_RISKS, ...CLUSTER_RISKS } as const;
@@ -50,6 +54,10 @@ export const NOTE_CODES = {
   ...LOAD_NOTES,
   ...HISTORY_NOTES,
   'no-backups': entry(msg`The cluster has no backups`, msg`Save a snapshot.`),
+  'mute-unused': entry(
+    msg`A muted instance or node is no longer registered`,
+    msg`Unless it will return, remove its entry.`,
+  ),
   'member-left': entry(
     msg`An agent has left the cluster`,
     msg`If it should be a member, start it. Otherwise leave its host out of the diagnosis.`,

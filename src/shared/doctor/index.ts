@@ -10,7 +10,7 @@ import { gapOf, visibleIn } from '../reading.js';
 import { actionsOf, english, type Message } from '../text/index.js';
 import { defined } from '../values/defined.js';
 import type { Mute } from '../values/mutes.js';
-import { explain, isOutOfSight, withCauses } from './causes.js';
+import { explain, isOutOfSight } from './causes.js';
 import { isFault, NOTE_CODES, severityOf } from './codes.js';
 import { withTroubled } from './earlier-reports.js';
 import { historySummary } from './history/index.js';
@@ -25,6 +25,7 @@ import type { DoctorResult } from './result.js';
 import { agentsOf, type Case, type Cause } from './rules/case.js';
 import { RULES } from './rules/index.js';
 import { withoutEffectsOfLoss } from './rules/live.js';
+import { missingEntries, toPrune, withCausesOfOthers } from './rules/mutes.js';
 import { mutesOf, withVerdicts } from './rules/names.js';
 import type { Finding, InspectedEvidence, Note } from './types.js';
 
@@ -59,21 +60,35 @@ export function caseOf(read: InspectedEvidence) {
       evidence.datacenters.flatMap(({ planned }) => planned ?? []).map(({ name, host }) => [name, host]),
     ),
     agents,
-    problems: problems.filter((one) => one.severity !== 'note' && !isVerdict(one) && applies(one)),
+    problems: problems.filter(
+      (one) => one.severity !== 'note' && !isVerdict(one) && !one.prune && applies(one),
+    ),
     causes: [],
   };
   return {
     start,
     notes: problems.filter(({ code }) => code === 'unchecked'),
     verdicts: problems.filter(isVerdict),
-    remarks: problems.filter(hasNoteCode),
+    remarks: problems.filter(hasNoteCode).filter(({ prune }) => !prune),
+    mutedNodes: problems.filter(({ code }) => code === 'node-muted'),
+    pruned: problems.filter(({ prune }) => prune),
   };
 }
 
 export function evaluate(evidence: InspectedEvidence, mutes: readonly Mute[] = []): DoctorResult {
-  const { start, notes, remarks, verdicts } = caseOf({ ...evidence, mutes });
+  const { start, notes, remarks, verdicts, mutedNodes, pruned } = caseOf({ ...evidence, mutes });
   const rules = RULES.flatMap((declared) => declared.rules);
-  const c = withVerdicts(withoutEffectsOfLoss(withCauses(start, rules)), verdicts);
+  const ruled = withCausesOfOthers(start, rules, mutedNodes);
+  const c = withVerdicts(withoutEffectsOfLoss(ruled), verdicts);
+  const ofMutes = toPrune(ruled, pruned).map(
+    ({ code, datacenter, message, prune = [] }): Cause => ({
+      code: code === 'mute-unused' ? code : 'mute-outdated',
+      datacenter,
+      message,
+      prune,
+      evidence: [],
+    }),
+  );
   // They come after the rules, which would take a cause at a node for a fault of its agent.
   const ofStatus = remarks.map(
     ({ severity: _severity, hint, ...note }): Cause => ({ ...note, next: hint, evidence: [] }),
@@ -87,20 +102,21 @@ export function evaluate(evidence: InspectedEvidence, mutes: readonly Mute[] = [
     const { hint, ...rest } = one;
     return mustWait(hint) ? rest : one;
   };
-  const all = explain({ ...c, causes: [...c.causes, ...ofStatus] }).explained.map(
+  const all = explain({ ...c, causes: [...c.causes, ...ofStatus, ...ofMutes] }).explained.map(
     ({ cause: found, symptoms }): Finding | Note => {
       const {
         explains: _explains,
         shownBy: _shownBy,
         mayBeIntended: _intended,
         tag: _tag,
+        subjects: _subjects,
         next,
         ...cause
       } = found;
       const advice = adviceFor(cause.code, next, offersFor(evidence));
       const waits = !isAboutData(found) && mustWait(advice);
       const guarded = waits ? undefined : withCheckOfOthers(c, found, advice);
-      const offered = mutesOf(found, symptoms);
+      const offered = mutesOf(c, found, symptoms);
       return {
         ...cause,
         ...(guarded && { unconfirmed: true }),
@@ -115,7 +131,7 @@ export function evaluate(evidence: InspectedEvidence, mutes: readonly Mute[] = [
   );
   const unmuted = all.filter((one) => one.severity !== 'note');
   const findings = unmuted.filter((finding) => finding.severity !== 'risk' || !isMuted(mutes, finding));
-  const faults = c.causes.filter(isFault);
+  const faults = [...c.causes, ...ofMutes].filter(isFault);
   const isUnknown = faults.every((one) => isOutOfSight(one) || isOnlySilent(one, c));
   const hide = findingRedactor(evidence);
   return {
@@ -128,6 +144,8 @@ export function evaluate(evidence: InspectedEvidence, mutes: readonly Mute[] = [
     muted:
       unmuted.length -
       findings.length +
+      mutedNodes.length +
+      ruled.causes.filter((one) => missingEntries(ruled, one)?.length === 0).length +
       [...knownVerdicts(start.evidence).values()].filter(({ muted }) => muted).length,
     unchecked: hide(
       [...notes, ...uncheckedIn(c, new Set(RULES.flatMap(({ reads }) => reads)))].map(withSafeHint),

@@ -9,8 +9,8 @@ import { isStopped } from '../live/deployed.js';
 import { type FoldedProblem, foldedByName } from '../live/names/fold.js';
 import { serviceKey } from '../live/names/key.js';
 import { type Edits, isPendingChange } from '../live/pending.js';
-import { isAboutList, isOfApplication, isVerdict } from '../live/problems.js';
-import { dockerStarts, ownRemedies, REMEDIES, type Remedy, remedyTest } from '../live/remedies.js';
+import { isAboutList, isOfApplication, isVerdict, sparesConsul } from '../live/problems.js';
+import { dockerStarts, muting, ownRemedies, REMEDIES, type Remedy, remedyTest } from '../live/remedies.js';
 import { LEADERLESS } from '../live/status.js';
 import type { LiveProblem, LiveProblemCode, LiveState, ProblemSeverity } from '../live/types.js';
 import { causeOf, groupSimilar, type Message, msg } from '../text/index.js';
@@ -72,7 +72,7 @@ function rowOf(first: LiveProblem, others: readonly LiveProblem[]): ProblemRow {
   return {
     key: `${keyOf(first)}${JSON.stringify(first.message)}`,
     code: first.code,
-    severity: isOfApplication(first) ? 'warning' : first.severity,
+    severity: sparesConsul(first) ? 'warning' : first.severity,
     // The tokens may be in a vault whose passphrase is being requested.
     summary:
       first.code === 'token-needed'
@@ -183,7 +183,8 @@ export function problemRows(liveState: LiveState, edits: Edits): ProblemRows {
     if (one.code === 'stale' && !offers.hosts) return { ...one, remedies: [{ kind: 'reconnect' }] };
     const remedies = [...dockerStarts(one.problems), ...one.remedies].filter(isPossible);
     const leadsNowhere = remedies.length === 0 && !offers.agents && one.problems[0]?.hint === undefined;
-    return { ...(leadsNowhere && { manual: BY_HAND }), ...one, remedies };
+    const ofNodes = isVerdict(one) ? [] : muting(one.problems);
+    return { ...(leadsNowhere && { manual: BY_HAND }), ...one, remedies: [...remedies, ...ofNodes] };
   };
   const isCheck = ({ code }: ProblemRow): boolean => code === 'check-critical';
   const rows = [

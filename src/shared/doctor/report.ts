@@ -33,6 +33,8 @@ const body: z.ZodType<Report> = z.object({
       node: part,
       host: part,
       service: part,
+      instance: part,
+      check: z.literal('warning').exactOptional(),
     }),
     1000,
   ),

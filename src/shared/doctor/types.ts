@@ -45,8 +45,10 @@ export interface Finding extends FindingPlace {
   readonly instances?: readonly { readonly node: string; readonly id: string }[];
   readonly evidence: readonly Observation[];
   readonly next: Message;
-  /** The entries of a document's `mute` that would accept the state of its service. */
+  /** The entries of a document's `mute` that would accept the state of its service or its nodes. */
   readonly mutes?: readonly Mute[];
+  /** For `mute-outdated` and `mute-unused`: the entries to remove from the document's `mute`. */
+  readonly prune?: readonly Mute[];
   /** The problems of `status` that follow from it. */
   readonly symptoms: readonly LiveProblem[];
 }

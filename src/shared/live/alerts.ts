@@ -19,7 +19,7 @@ export interface Alert {
   readonly unknown?: true;
   readonly began: readonly LiveProblem[];
   readonly ended: readonly LiveProblem[];
-  /** Problems that are no longer reported, because their name is gone, muted or in maintenance; absent if there are none. */
+  /** Problems that are no longer reported, because their name is gone, muted or in maintenance, or their node is muted; absent if there are none. */
   readonly withdrawn?: readonly LiveProblem[];
   /** New notes on names and labeled containers; absent if there are none. Their end is not reported. */
   readonly notes?: readonly LiveProblem[];
@@ -68,7 +68,7 @@ const continues = (old: LiveProblem, current: readonly LiveProblem[]): boolean =
 /** Returns the problems that have ended without a repair. */
 function unrepaired(
   ended: readonly LiveProblem[],
-  { verdicts = [] }: LiveState,
+  { verdicts = [], problems }: LiveState,
   names: Names,
 ): LiveProblem[] {
   const isAccepted = (one: LiveProblem): boolean =>
@@ -82,7 +82,16 @@ function unrepaired(
     );
   const ofServices = ended.filter(isOfService);
   const silent = new Set(ofServices.filter((one) => names.answers(one) === false).map(serviceKey));
-  return ofServices.filter((one) => silent.has(serviceKey(one)) || isAccepted(one));
+  const mutedNodes = problems.filter(({ code }) => code === 'node-muted');
+  const isOfMutedNode = ({ datacenter, node, host }: LiveProblem): boolean =>
+    mutedNodes.some(
+      (one) =>
+        one.datacenter === datacenter &&
+        (node === undefined ? host !== undefined && one.host === host : one.node === node),
+    );
+  return ended.filter((one) =>
+    isOfService(one) ? silent.has(serviceKey(one)) || isAccepted(one) : isOfMutedNode(one),
+  );
 }
 
 /** Reports each problem of a cluster once when it occurs and once when it resolves. */

@@ -2,12 +2,12 @@
 
 import { type Message, msg, type Text } from '../text/index.js';
 import { foldedByName } from './names/fold.js';
-import { isOfApplication } from './problems.js';
+import { sparesConsul } from './problems.js';
 import { isHealthUnknown, statusOf } from './status.js';
 import type { LiveState } from './types.js';
 
 export interface ClusterSummary {
-  /** Unlike in `status`, the health checks and crashes of applications do not count. */
+  /** Unlike in `status`, the health checks and crashes of applications, and outdated mutes, do not count. */
   readonly healthy: boolean;
   /** Set if it is not healthy only because a part of it cannot be seen. */
   readonly unknown?: true;
@@ -54,7 +54,7 @@ export function summariseCluster(liveState: LiveState, savedAt: string | undefin
     .filter(({ status, reachable }) => status === 'alive' && reachable !== false);
   const tolerated = liveState.datacenters.flatMap(({ quorum }) => quorum?.tolerates ?? []);
   return {
-    healthy: problems.every(isOfApplication),
+    healthy: problems.every(sparesConsul),
     ...(isHealthUnknown(liveState) ? { unknown: true } : {}),
     findings: foldedByName([...problems, ...warnings]).map(({ message }) => message),
     leaders: datacenters.flatMap(({ leader }) => leader ?? []),

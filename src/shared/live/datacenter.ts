@@ -40,7 +40,8 @@ import type {
 const byName = (a: { readonly name: string }, b: { readonly name: string }): number =>
   a.name < b.name ? -1 : a.name > b.name ? 1 : 0;
 
-const toCheck = ({ id, name, status, output }: ObservedCheck): LiveCheck => ({ id, name, status, output });
+const toCheck = ({ id, name, status, output, hasChanged }: ObservedCheck): LiveCheck =>
+  hasChanged ? { id, name, status, output, hasChanged } : { id, name, status, output };
 
 const checksByNode = oncePer((checks: readonly ObservedCheck[]) => groupBy(checks, ({ node }) => node));
 

@@ -128,5 +128,7 @@ export type HostEvidence = z.output<typeof host>;
 /** The further fields are not read from the cluster, and a report does not store them here. */
 export interface Evidence extends z.output<typeof evidence> {
   readonly mutes?: readonly Mute[] | undefined;
+  /** The entries whose subjects a watcher has seen recover. `mutes` then lacks them. */
+  readonly lapsed?: readonly Mute[];
   readonly reaped?: readonly AbsentInstance[];
 }

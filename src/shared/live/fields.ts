@@ -48,7 +48,7 @@ export const list = <T>(item: z.ZodType<T>, most: number): z.ZodType<readonly T[
 export const names = list(name, 10_000);
 
 /** What a report leaves out: advice, which must be this program's own. */
-type LeftOut = 'hint' | 'remedies' | 'mutes';
+type LeftOut = 'hint' | 'remedies' | 'mutes' | 'prune';
 
 /**
  * The path to each value of a type, with the value's kind: `.hosts[].name=string`. Comparing the types themselves would miss deep fields,

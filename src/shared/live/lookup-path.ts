@@ -32,6 +32,8 @@ export interface PathHop {
   readonly host?: string;
   /** The node of an instance. */
   readonly node?: string;
+  /** The ID of an instance. */
+  readonly instance?: string;
 }
 
 export interface TracedPath {

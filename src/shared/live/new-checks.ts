@@ -1,5 +1,6 @@
 /** Keeps a new health check from raising an alert before its first run. Pure. */
 import { mapReading, visibleIn } from '../reading.js';
+import { namesInstance } from '../values/mutes.js';
 import type { Evidence } from './evidence.js';
 import { serviceKey } from './names/key.js';
 import type { ObservedCheck } from './observations.js';
@@ -8,9 +9,9 @@ import type { LiveCheck, LiveProblem } from './types.js';
 /** An agent first runs a check at a random time within its interval. One that has not run after this time is reported. */
 const FIRST_RUN_MS = 60_000;
 
-/** Consul registers a check as critical, without output. */
-export const looksUnstarted = ({ status, output }: Pick<LiveCheck, 'status' | 'output'>): boolean =>
-  status === 'critical' && output === '';
+/** Consul registers a check as critical, without output. One that has run can look the same, but its entry in the catalog has changed. */
+export const looksUnstarted = (check: Pick<LiveCheck, 'status' | 'output' | 'hasChanged'>): boolean =>
+  check.status === 'critical' && check.output === '' && !check.hasChanged;
 
 const keyOf = ({ node, id }: ObservedCheck): string => `${node}\n${id}`;
 
@@ -38,8 +39,12 @@ export class NewChecks {
       const endOf = (check: ObservedCheck): number =>
         before !== undefined && looksUnstarted(check) ? (before.get(keyOf(check)) ?? now + FIRST_RUN_MS) : 0;
       this.#until.set(seen.name, new Map(checks.map((check) => [keyOf(check), endOf(check)])));
+      // Without its check, a muted instance would seem to have recovered when its agent restarts.
+      const isMuted = ({ service, node, serviceId: id }: ObservedCheck) =>
+        evidence.mutes?.some((mute) => namesInstance(mute, { datacenter: seen.name, service }, { node, id }));
       const started = checks.filter(
-        (check) => endOf(check) <= now || down.has(serviceKey({ ...check, datacenter: seen.name })),
+        (check) =>
+          endOf(check) <= now || down.has(serviceKey({ ...check, datacenter: seen.name })) || isMuted(check),
       );
       this.#waiting ||= started.length < checks.length;
       return { ...seen, checks: mapReading(seen.checks, () => started) };

@@ -78,6 +78,8 @@ const check = z.object({
   name,
   status: checkStatus,
   output: text,
+  /** Present for a critical check without output that has changed since its registration. */
+  hasChanged: z.literal(true).exactOptional(),
   /** Empty for a check of the node itself. */
   serviceId: name,
   service: name,

@@ -37,6 +37,10 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'name-degraded': 'note',
   'name-waiting': 'note',
   'name-gone': 'note',
+  'node-muted': 'note',
+  // A warning would drown among lasting ones, and the entry would then hide the next failure.
+  'mute-outdated': 'error',
+  'mute-unused': 'note',
   'service-crashed': 'error',
   'container-crashed': 'note',
   'container-unregistered': 'note',
@@ -97,6 +101,10 @@ export const isVerdict = ({ code }: Pick<LiveProblem, 'code'>): boolean => VERDI
 /** Returns whether a problem is that of an application, which does not affect Consul itself. */
 export const isOfApplication = ({ code }: Pick<LiveProblem, 'code'>): boolean =>
   code === 'check-critical' || code === 'service-crashed' || isVerdict({ code });
+
+/** Returns whether a problem leaves Consul itself healthy. */
+export const sparesConsul = (one: Pick<LiveProblem, 'code'>): boolean =>
+  isOfApplication(one) || one.code === 'mute-outdated';
 
 export type Companion = 'resolver' | 'registrar';
 

@@ -15,7 +15,7 @@ export type Remedy =
   | { readonly kind: 'start-docker'; readonly hosts: readonly string[] }
   | { readonly kind: 'end-maintenance'; readonly node: string; readonly service?: string }
   | { readonly kind: 'keep-private'; readonly entries: readonly string[] }
-  | { readonly kind: 'mute'; readonly entries: readonly Mute[] }
+  | { readonly kind: 'mute' | 'unmute'; readonly entries: readonly Mute[] }
   | { readonly kind: 'dismiss'; readonly service: string; readonly datacenter: string }
   | { readonly kind: 'log'; readonly node: string }
   | { readonly kind: 'place'; readonly datacenter: string; readonly node?: string }
@@ -86,13 +86,21 @@ const endMaintenance = (problem: LiveProblem): Remedy[] => {
   return [{ kind: 'end-maintenance', node, ...(service === undefined ? {} : { service }) }, place(problem)];
 };
 
-function ofVerdict(problem: LiveProblem): Remedy[] {
-  const { datacenter, service = '', mutes = [], reaped } = problem;
-  return [
-    reaped ? { kind: 'dismiss', datacenter, service } : place(problem),
-    { kind: 'mute', entries: mutes },
-  ];
+/** Returns the remedy that adds the entries which these problems offer. */
+export function muting(problems: readonly LiveProblem[]): Remedy[] {
+  const entries = problems.flatMap(({ mutes = [] }) => mutes);
+  return entries.length === 0 ? [] : [{ kind: 'mute', entries }];
 }
+
+function ofVerdict(problem: LiveProblem): Remedy[] {
+  const { datacenter, service = '', reaped } = problem;
+  return [reaped ? { kind: 'dismiss', datacenter, service } : place(problem), ...muting([problem])];
+}
+
+const unmuting = (problem: LiveProblem): Remedy[] => [
+  { kind: 'unmute', entries: problem.prune ?? [] },
+  ...suggestedBy(problem),
+];
 
 /** A plan diagnoses what it cannot repair, so it is the fallback if a hint suggests nothing else. */
 const suggestedOrPlan = (problem: LiveProblem): readonly Remedy[] => {
@@ -144,6 +152,9 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'service-unavailable': ofVerdict,
   'name-waiting': (problem) => [place(problem)],
   'name-gone': (problem) => [place(problem)],
+  'node-muted': (problem) => [place(problem)],
+  'mute-outdated': unmuting,
+  'mute-unused': unmuting,
   'service-missing': () => [PLAN],
   'service-crashed': () => [{ kind: 'containers' }],
   'container-crashed': () => [{ kind: 'containers' }],

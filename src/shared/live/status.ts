@@ -87,6 +87,9 @@ const OUT_OF_SIGHT: ReadonlySet<LiveProblemCode> = new Set([
 /** These show only that this computer gets no answer. */
 const SILENCE: ReadonlySet<LiveProblemCode> = new Set(['host-unreachable', 'node-unreachable']);
 
+/** Returns whether a problem is that a part of the cluster cannot be read. */
+export const isUnread = ({ code }: LiveProblem): boolean => OUT_OF_SIGHT.has(code);
+
 /** Returns whether a problem is only about what this computer can read. */
 export const showsNoFailure = ({ code }: LiveProblem): boolean => OUT_OF_SIGHT.has(code) || SILENCE.has(code);
 
@@ -155,7 +158,7 @@ function nodeOf(node: LiveNode, leader: string | null): NodeStatus {
 
 /**
  * Returns the status of a cluster. Healthy: in each datacenter all responding servers agree on one leader, all servers are voters, all
- * nodes are alive, no name is down, no check is critical unless it is excused or muted, and the datacenters reach each other.
+ * nodes are alive or muted, no name is down, no check is critical unless it is excused or muted, and the datacenters reach each other.
  * @param seen the checks of each datacenter: the live state has only those of the services that were read
  */
 export function statusOf(

@@ -15,6 +15,8 @@ export interface LiveCheck {
   readonly status: CheckStatus;
   /** Truncated to a few hundred characters. */
   readonly output: string;
+  /** Present for a critical check without output that has changed since its registration. */
+  readonly hasChanged?: true;
 }
 
 /** Encryption of an agent's traffic. */
@@ -172,6 +174,9 @@ export type LiveProblemCode =
   | 'name-degraded'
   | 'name-waiting'
   | 'name-gone'
+  | 'node-muted'
+  | 'mute-outdated'
+  | 'mute-unused'
   | 'service-unavailable'
   | 'service-crashed'
   | 'container-crashed'
@@ -246,8 +251,10 @@ export interface LiveProblem {
   readonly tags?: readonly string[];
   /** For a verdict: the nodes of the instances that cause it. */
   readonly nodes?: readonly string[];
-  /** For a verdict: the entries of the document's `mute` that would accept it. */
+  /** For a verdict or a node that is down: the entries of the document's `mute` that would accept it. */
   readonly mutes?: readonly Mute[];
+  /** For `mute-outdated` and `mute-unused`: the entries to remove from the document's `mute`. */
+  readonly prune?: readonly Mute[];
   /** For `name-down`: its instances have left the catalog, so only this watcher knows of it. */
   readonly reaped?: true;
 }

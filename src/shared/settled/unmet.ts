@@ -130,7 +130,8 @@ const ofServices = ({ node, differing }: ServiceComparison): Found[] => [
 
 /** Returns everything that keeps a cluster from being settled. */
 export function unmetIn(evidence: Evidence, services: readonly ServiceComparison[] = []): Unmet[] {
-  const { datacenters, problems } = buildLiveState(evidence, null, evidence.startedAt);
+  // A change waits for the same conditions, whatever the document mutes.
+  const { datacenters, problems } = buildLiveState({ ...evidence, mutes: [] }, null, evidence.startedAt);
   return eachDatacenter({ evidence, datacenters }).flatMap((scope) => {
     const { name: datacenter, checks } = scope.seen;
     const isHere = (one: { readonly datacenter: string }): boolean => one.datacenter === datacenter;

@@ -34,6 +34,7 @@ const COMMANDS = {
   'make-kit': 'raftyard secrets kit',
   'merge-secrets': 'raftyard secrets merge FILE',
   'min-quorum': 'raftyard min-quorum',
+  mute: 'raftyard mute FILE',
   'new-id': 'raftyard new-id FILE',
   'no-snapshot': '--no-snapshot',
   openssh: '--ssh-client openssh',

@@ -1,8 +1,8 @@
-/** The document's `mute`: the risks and the states of names that its owner accepts. */
+/** The document's `mute`: the risks, and the states of names, instances and nodes, that its owner accepts. */
 import { z } from 'zod';
 import { FAULT_CODES, MUTABLE_CODES } from '../doctor/codes.js';
 import { type Message, msg } from '../text/message.js';
-import { MUTED_STATES, type Mute } from '../values/mutes.js';
+import { INSTANCE_CODES, MUTED_STATES, type Mute } from '../values/mutes.js';
 import type { Rule } from './fields.js';
 import { custom } from './setting-kinds.js';
 import { show, suggest } from './text.js';
@@ -11,7 +11,12 @@ import { refuse, text } from './text-shape.js';
 const riskCode: Rule = (code) => {
   if (code === 'name-down')
     return { code: 'mute-invalid', message: msg`to mute a name, write state: down instead of this code` };
-  if (MUTABLE_CODES.includes(code)) return undefined;
+  if (code === 'node-failed')
+    return {
+      code: 'mute-invalid',
+      message: msg`to mute a node, write its name and state: down instead of this code`,
+    };
+  if (MUTABLE_CODES.includes(code) || INSTANCE_CODES.includes(code)) return undefined;
   if (Object.hasOwn(FAULT_CODES, code))
     return { code: 'mute-fault', message: msg`${code} is a fault, and only risks can be muted` };
   const meant = suggest(code, MUTABLE_CODES);
@@ -38,16 +43,35 @@ const tagName: Rule = (tag) =>
         message: msg`"${show(tag)}" is not a DNS label, so this tag has no state to mute`,
       };
 
+function misfitOfCode({ code = '', tag, instance }: Mute): Message | undefined {
+  if (tag !== undefined) return msg`a mute with a tag needs a state instead of a code`;
+  if (instance !== undefined)
+    return INSTANCE_CODES.includes(code)
+      ? undefined
+      : msg`a mute with an instance needs a state, or one of the codes ${INSTANCE_CODES}`;
+  return INSTANCE_CODES.includes(code) && !MUTABLE_CODES.includes(code)
+    ? msg`${code} is a fault, so its mute needs a service, a node and an instance`
+    : undefined;
+}
+
 /** Returns why the keys of an entry do not fit together. */
-function misfit({ code, state, node, host, service, tag }: Mute): Message | undefined {
+function misfit(mute: Mute): Message | undefined {
+  const { code, state, node, host, service, tag, instance, check } = mute;
   if ((code === undefined) === (state === undefined))
-    return msg`a mute needs either the code of a risk, or the state of a name: down or degraded`;
-  if (code !== undefined)
-    return tag === undefined ? undefined : msg`a mute with a tag needs a state instead of a code`;
-  if ((service ?? tag) === undefined) return msg`a mute with a state needs a service or a tag`;
-  return (node ?? host) === undefined
-    ? undefined
-    : msg`a name belongs to its whole datacenter, so a mute with a state cannot have a node or a host`;
+    return msg`a mute needs either the code of a risk, or a state: down or degraded`;
+  if (check !== undefined && (instance === undefined || state !== 'degraded'))
+    return msg`check: warning needs an instance and state: degraded`;
+  if (instance !== undefined && (service === undefined || node === undefined))
+    return msg`a mute with an instance needs its service and its node`;
+  if (host !== undefined && (state ?? instance) !== undefined)
+    return msg`a mute with a state or an instance cannot have a host; name the node instead`;
+  if (code !== undefined) return misfitOfCode(mute);
+  if ((service ?? tag) !== undefined)
+    return node === undefined || instance !== undefined
+      ? undefined
+      : msg`the mute of a name cannot have a node without an instance; add the ID of the instance, or remove the node`;
+  if (node === undefined) return msg`a mute with a state needs a service or a tag, or a node`;
+  return state === 'down' ? undefined : msg`a node can only be muted with state: down`;
 }
 
 export const muteEntry = z
@@ -55,13 +79,14 @@ export const muteEntry = z
     code: text(riskCode)
       .exactOptional()
       .meta({
-        description: 'The [code](codes.md) of a risk. A fault with the same code is still reported.',
+        description:
+          'The [code](codes.md) of a risk. A fault with the same code is still reported, unless the entry has `instance`.',
         examples: [...MUTABLE_CODES],
       }),
     state: z
       .enum(MUTED_STATES)
       .exactOptional()
-      .describe('The [state of a name](names.md), instead of a code. It needs `service`, `tag` or both.'),
+      .describe('The [state](names.md#mutes) of a name, or `down` for a node, instead of a code.'),
     datacenter: place('datacenter'),
     node: place('node'),
     host: place('host'),
@@ -69,16 +94,22 @@ export const muteEntry = z
     tag: text(tagName)
       .exactOptional()
       .describe('With `state`, mute the name of this tag instead of the service itself.'),
+    instance: text(() => undefined)
+      .exactOptional()
+      .describe('With `service` and `node`, accept only the instance with this ID, until it recovers.'),
+    check: z.enum(['warning']).exactOptional().describe('With `instance`, accept it only while it warns.'),
   })
   .superRefine((entry, context) => {
     const message = misfit(entry);
     if (message !== undefined) refuse(context, { code: 'mute-invalid', message });
   });
 
+export const MAX_MUTES = 1000;
+
 export const muteSetting = custom({
   onChange: 'none',
-  schema: z.array(muteEntry).max(1000),
+  schema: z.array(muteEntry).max(MAX_MUTES),
   read: (written): readonly Mute[] | undefined => written,
   description:
-    'Risks and states of names that you have accepted. A muted state holds in every command. `doctor` counts muted risks, but does not describe them. `status` leaves out a muted `service-public`.',
+    'Risks, and states of names, instances and nodes, that you have accepted. A muted state holds in every command. `doctor` counts muted risks, but does not describe them. `status` leaves out a muted `service-public`.',
 });

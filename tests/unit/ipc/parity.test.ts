@@ -130,6 +130,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
     },
   ],
   'new-id': because('edits the document and connects to nothing; Give this document a new ID in the app'),
+  mute: because('changes only the document; Mute and Remove the mute in the app’s list of problems'),
   status: ['live:start'],
   watch: [
     'cluster-list:watch',

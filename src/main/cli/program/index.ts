@@ -16,6 +16,7 @@ import { addInitCommand } from '../../features/init/cli/index.js';
 import { addLabCommand } from '../../features/lab/cli/index.js';
 import { addLogsCommand } from '../../features/logs/cli/index.js';
 import { addLookupCommand } from '../../features/lookup/cli/index.js';
+import { addMuteCommand } from '../../features/mute/cli/index.js';
 import { addPullCommands } from '../../features/pull/cli/index.js';
 import { addRangeCommands } from '../../features/range/cli/index.js';
 import { addRehearseCommand } from '../../features/rehearsal/cli/index.js';
@@ -79,6 +80,7 @@ const GROUPS: readonly (readonly [Message, ...((program: Command, act: Act) => v
     addDoctorCommand,
     addLogsCommand,
     addWatchCommand,
+    addMuteCommand,
     addDriftCommand,
     addHistoryCommand,
   ],

@@ -39,7 +39,8 @@ export function toCheck(check: HealthCheck): ObservedCheck {
   const status = STATES.has(check.status) ? (check.status as CheckStatus) : 'critical';
   const { node, check: id, name, serviceId, service } = check;
   const output = isMaintenanceCheck(id) || isClaimId(serviceId) ? check.notes : shownOutput(check);
-  return { node, id, name, status, output: output.slice(0, MAX_OUTPUT), serviceId, service };
+  const shown = { node, id, name, status, output: output.slice(0, MAX_OUTPUT), serviceId, service };
+  return check.hasChanged ? { ...shown, hasChanged: true } : shown;
 }
 
 /** Converts a member of the LAN pool. */

@@ -1,7 +1,7 @@
 /** Reads the evidence of a cluster for `doctor`. Changes nothing. */
 import type { InspectedEvidence } from '../../../shared/doctor/types.js';
 import type { Inspection } from '../../../shared/live/inspection.js';
-import { isOfApplication } from '../../../shared/live/problems.js';
+import { sparesConsul } from '../../../shared/live/problems.js';
 import { buildLiveState } from '../../../shared/live/state.js';
 import { oncePer } from '../../../shared/memo.js';
 import type { Connection } from '../../../shared/topology/connection.js';
@@ -55,7 +55,7 @@ async function examineAddress(
   const judged = observed.then((evidence) => ({
     evidence,
     isSick: buildLiveState(evidence, null, Date.now()).problems.some(
-      (one) => one.severity === 'error' && !isOfApplication(one),
+      (one) => one.severity === 'error' && !sparesConsul(one),
     ),
   }));
   const [readings] = await Promise.all([

@@ -187,10 +187,11 @@ export async function watchAlerts(
       const hasCause = heartbeat !== last.heartbeat || alerts.unsettled || newChecks.waiting;
       if (performance.now() - last.at < (hasCause ? topology.hosts.length * REST_PER_HOST_MS : last.holdsMs))
         continue;
-      const observed = await observe(access, { remembered: names.followed });
+      const current = { ...access, topology: { ...topology, mute: mutes ?? [] } };
+      const observed = await observe(current, { remembered: names.followed });
       // Ends the watch after an interruption, when hosts appear unreachable. It also lets the window's input through.
       await letOthersRun(context);
-      const remembered = names.next({ ...observed, mutes }, Date.now());
+      const remembered = names.next(observed, Date.now());
       onGone?.(remembered.events);
       const evidence = newChecks.without(remembered.evidence, performance.now(), alerts.reported);
       isUnreachable = failureOf(evidence.address?.agent ?? PENDING)?.code === 'host-unreachable';

@@ -97,6 +97,7 @@ export function findingsOf(
         mayBeIntended: group.every((one) => one.flaw.mayBeIntended),
         message: flaw.message(service, firstOf(nodes)),
         targets: [...new Set(group.map(({ id }) => id))],
+        subjects: group.map((one) => ({ node: one.node, id: one.id })),
         evidence: group
           .slice(0, SHOWN)
           .map((one) => observed(one.flaw.host ?? hostOf(c, one.node), catalog.at, one.flaw.evidence)),

@@ -263,6 +263,7 @@ export function connectTo(
     kind: 'instance',
     subject: `${instanceLabel(instance)} (${placeText(instance)})`,
     node,
+    instance: instance.id,
     ...own,
   });
   const address = isIpAddress(instance.address)

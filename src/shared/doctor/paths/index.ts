@@ -176,6 +176,7 @@ const pathCauses: CauseRule = (c) => {
         hop.code?.endsWith('-blocked') && { links: [{ from: sender.node, to: agent.node }] }),
       ...(isOfService(hop) && service !== undefined && { service }),
       ...((hop.likely || (MAY_BE_INTENDED.includes(hop.code) && trip.dns !== 'named')) && { likely: true }),
+      subjects: group.flatMap(({ hop: { node, instance: id } }) => (node && id ? { node, id } : [])),
       tag: tagIn(trip.name, service),
       mayBeIntended: mayBeClosed(c, path, hop),
       message: messageOf(path, hop),
@@ -198,6 +199,14 @@ const pathCauses: CauseRule = (c) => {
     };
   });
 };
+
+/** Returns the instances that accepted a connection. */
+export const reachedInstances = (c: Case) =>
+  walked(c).flatMap(({ trip: { datacenter }, service = '', hops }) =>
+    hops.flatMap(({ state, node, instance: id }) =>
+      state === 'ok' && node && id ? { datacenter, service, node, id } : [],
+    ),
+  );
 
 export const PATH_RULES: readonly CauseRule[] = [pathCauses];
 

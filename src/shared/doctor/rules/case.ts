@@ -46,6 +46,8 @@ export interface Cause extends Omit<Finding, 'severity' | 'symptoms' | 'next' | 
   readonly next?: Message | undefined;
   /** The tag of the name that it is about. */
   readonly tag?: string | undefined;
+  /** The instances that it is about. */
+  readonly subjects?: Finding['instances'];
   /** The problem of `status` that shows the cause, if one does. */
   readonly shownBy?: LiveProblem;
   readonly explains?: (problem: LiveProblem) => boolean;

@@ -1,11 +1,13 @@
 /** Makes the findings agree with the verdicts on names, which the other rules only explain. */
+import { knownVerdicts } from '../../live/names/index.js';
 import { serviceKey } from '../../live/names/key.js';
 import type { LiveProblem } from '../../live/types.js';
 import { msg } from '../../text/index.js';
-import { isNameMuted, type Mute } from '../../values/mutes.js';
+import { INSTANCE_CODES, isNameMuted, isOfNode, type Mute, matches } from '../../values/mutes.js';
 import { isIdOf } from '../catalog/callers.js';
 import { type FindingCode, isFault } from '../codes.js';
 import { type Case, type Cause, observed } from './case.js';
+import { missingEntries } from './mutes.js';
 
 /** Returns whether a cause accounts for an instance that a verdict is about. */
 function accountsFor(cause: Cause, verdict: LiveProblem, symptoms: readonly LiveProblem[]): boolean {
@@ -28,14 +30,11 @@ const symptomsOf = ({ problems }: Case, verdict: LiveProblem): LiveProblem[] =>
   );
 
 /** The causes that only say that a service cannot be found or reached. */
-const OF_ABSENCE: ReadonlySet<FindingCode> = new Set([
+const OF_ABSENCE: ReadonlySet<string> = new Set([
   'name-unanswered',
   'service-gone',
   'service-reaped',
-  'instance-name-unresolved',
-  'instance-not-listening',
-  'instance-not-published',
-  'instance-bound-elsewhere',
+  ...INSTANCE_CODES,
 ]);
 
 function isMutedAsDown({ evidence: { mutes = [] } }: Case, cause: Cause): boolean {
@@ -48,17 +47,41 @@ function isMutedAsDown({ evidence: { mutes = [] } }: Case, cause: Cause): boolea
   return targets.length > 0 && targets.every((id) => muted.some((name) => isIdOf(id, name)));
 }
 
-/** Returns the mutes that would accept a finding about a service. */
-export function mutesOf(cause: Cause, symptoms: readonly LiveProblem[]): readonly Mute[] {
+/** Returns whether exact entries accept every instance that a cause is about. */
+function isMutedExactly(c: Case, cause: Cause): boolean {
+  const { code, datacenter, targets = [] } = cause;
+  const down = (c.evidence.mutes ?? []).filter(
+    (one) => one.state === 'down' && one.instance !== undefined && matches(one.datacenter, datacenter),
+  );
+  if (code === 'service-gone' || code === 'service-reaped')
+    return (
+      targets.length > 0 &&
+      targets.every((id) => down.some((one) => one.instance === id && matches(cause.node, one.node ?? '')))
+    );
+  if (code !== 'name-unanswered') return missingEntries(c, cause)?.length === 0;
+  const verdict = knownVerdicts(c.evidence).get(serviceKey(cause));
+  return (
+    verdict?.troubled.every(({ reported }) => reported !== 'down') === true &&
+    down.some(
+      ({ service, tag }) =>
+        matches(service, verdict.service) &&
+        (tag === undefined ? verdict.inDns === 0 : matches(tag, cause.tag ?? '')),
+    )
+  );
+}
+
+/** Returns the mutes that would accept a finding about a service, or about nodes that are down. */
+export function mutesOf(c: Case, cause: Cause, symptoms: readonly LiveProblem[]): readonly Mute[] {
   const { code, service, tag } = cause;
-  if (service === undefined) return [];
-  if (!OF_ABSENCE.has(code) || !isFault(cause)) return symptoms.flatMap((one) => one.mutes ?? []);
-  return tag === undefined ? [{ service, state: 'down' }] : [];
+  const offered = symptoms.flatMap((one) => one.mutes ?? []);
+  if (service === undefined) return offered.some(isOfNode) ? offered : [];
+  if (offered.length > 0 || !OF_ABSENCE.has(code) || !isFault(cause)) return offered;
+  return missingEntries(c, cause) ?? (tag === undefined ? [{ service, state: 'down' }] : []);
 }
 
 /** Gives each verdict to the cause that explains it, or else makes it a finding of its own. */
 export function withVerdicts(c: Case, verdicts: readonly LiveProblem[]): Case {
-  const causes = c.causes.filter((cause) => !isMutedAsDown(c, cause));
+  const causes = c.causes.filter((cause) => !isMutedAsDown(c, cause) && !isMutedExactly(c, cause));
   for (const verdict of verdicts) {
     const { code, datacenter, service = '', message, nodes = [] } = verdict;
     if (causes.some((one) => isFault(one) && one.explains?.(verdict))) continue;

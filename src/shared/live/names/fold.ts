@@ -1,9 +1,10 @@
 /** Lets text report a service once. JSON keeps each problem. Pure. */
 import { groupBy } from '../../group-by.js';
-import { firstOf, msg } from '../../text/index.js';
+import { actionsOf, firstOf, msg } from '../../text/index.js';
 import { isOfApplication, isVerdict } from '../problems.js';
 import type { LiveProblem } from '../types.js';
 import { serviceKey } from './key.js';
+import { pruneText } from './text.js';
 
 export interface FoldedProblem extends LiveProblem {
   /** For a verdict: the failing checks and crashed containers of its service. */
@@ -27,6 +28,21 @@ function withDegradedJoined(all: readonly FoldedProblem[]): FoldedProblem[] {
   return all.filter((one) => !rest.has(one)).map((one) => (one === first ? joined : one));
 }
 
+/** Gives the entries that one command removes one line. */
+function joinedAs(code: 'mute-outdated' | 'mute-unused', all: readonly FoldedProblem[]): FoldedProblem[] {
+  const [first, ...others] = all.filter(
+    (one) => one.code === code && actionsOf(one.message).includes('mute'),
+  );
+  if (first === undefined || others.length === 0) return [...all];
+  const prune = [first, ...others].flatMap((one) => one.prune ?? []);
+  const joined = { ...first, prune, message: pruneText(code, prune) };
+  const rest = new Set(others);
+  return all.filter((one) => !rest.has(one)).map((one) => (one === first ? joined : one));
+}
+
+export const withPrunesJoined = (all: readonly FoldedProblem[]): FoldedProblem[] =>
+  joinedAs('mute-unused', joinedAs('mute-outdated', all));
+
 /** Moves a service's problems under its verdict, which is an error if one of them is. */
 export function foldedByName(problems: readonly LiveProblem[]): FoldedProblem[] {
   const judged = new Set(problems.filter(isVerdict).map(serviceKey));
@@ -41,5 +57,5 @@ export function foldedByName(problems: readonly LiveProblem[]): FoldedProblem[] 
       severity: details.some(({ severity }) => severity === 'error') ? 'error' : one.severity,
     };
   });
-  return withDegradedJoined(all);
+  return withPrunesJoined(withDegradedJoined(all));
 }

@@ -2,6 +2,7 @@
 import { groupBy } from '../../group-by.js';
 import { oncePer } from '../../memo.js';
 import { complete, gapOf, mapReading, type Reading, unavailable, visibleIn } from '../../reading.js';
+import { mutedServices } from '../../values/mutes.js';
 import { servicesOf } from '../datacenter.js';
 import { answers, type DatacenterEvidence, type Evidence, lastKnown, PENDING } from '../evidence.js';
 import { instanceKey } from '../lookup.js';
@@ -37,10 +38,16 @@ interface TroubledService {
   readonly instances: readonly Candidate[];
 }
 
-/** Returns the services that may not be up. Without a leader the catalog is outdated, and ACLs may hide a healthy instance. */
+export const isLed = ({ servers }: DatacenterEvidence): boolean =>
+  servers.some((view) => answers(view) && leaderIn(view) !== '');
+
+/**
+ * Returns the services that may not be up, and those with a muted instance. Without a leader the catalog is outdated, and ACLs may hide a
+ * healthy instance.
+ */
 export function troubledIn(evidence: Evidence, seen: DatacenterEvidence): Reading<TroubledService[]> {
   const { name: datacenter, servers } = seen;
-  if (!servers.some((view) => answers(view) && leaderIn(view) !== '')) return PENDING;
+  if (!isLed(seen)) return PENDING;
   const read = seen.troubled ?? seen.instances;
   const gap = gapOf(checksOf(seen)) ?? gapOf(read);
   if (gap !== undefined) return unavailable(gap);
@@ -53,7 +60,7 @@ export function troubledIn(evidence: Evidence, seen: DatacenterEvidence): Readin
   );
   const all = visibleIn(read) ?? [];
   const { services, nodes } = suspectsIn(seen);
-  for (const name of absent.keys()) services.add(name);
+  for (const name of [...absent.keys(), ...mutedServices(evidence.mutes, datacenter)]) services.add(name);
   for (const { node, service } of all) if (nodes.has(node)) services.add(service.toLowerCase());
   // The rules on servers judge Consul's own service.
   services.delete('consul');
@@ -112,7 +119,7 @@ export function judgedInstance(
   return verdict && troubledBy(verdict).get(instanceKey(instance));
 }
 
-/** Returns whether a check's instance is excused, or its names are muted. */
+/** Returns whether a check's instance is excused or muted. */
 export function isAccepted(
   evidence: Evidence,
   datacenter: string,

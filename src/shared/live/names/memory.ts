@@ -1,14 +1,15 @@
-/** Remembers for a watcher the names that leave the catalog. Pure. */
+/** Remembers for a watcher the names that leave the catalog, and the muted subjects that recover. Pure. */
 import { groupBy } from '../../group-by.js';
 import { oncePer } from '../../memo.js';
 import { visibleIn } from '../../reading.js';
-import { isNameMuted } from '../../values/mutes.js';
+import { isInstanceMuted, isNameMuted, muteText } from '../../values/mutes.js';
 import { type DatacenterEvidence, type Evidence, following } from '../evidence.js';
 import { instanceKey } from '../lookup.js';
 import type { HostSurvey } from '../survey.js';
 import type { LiveEvent, LiveProblem } from '../types.js';
 import { containersIn, troubledIn } from './index.js';
 import { serviceKey } from './key.js';
+import { fatesOf, isOutdated } from './recovery.js';
 import type { AbsentInstance } from './types.js';
 import { type Candidate, type JudgedName, judgeNames, nameTags } from './verdict.js';
 
@@ -108,6 +109,10 @@ export class NameMemory {
   readonly #hosts = new Map<string, HostSurvey>();
   /** When each name that was down began to look healthy without its checks. */
   readonly #doubted = new WeakMap<Outage, number>();
+  /** The entries of `mute` whose subjects have recovered, by their text. */
+  #lapsed: ReadonlySet<string> = new Set();
+  /** Since when the subject of each entry has seemed to have recovered. */
+  #recovering: ReadonlyMap<string, number> = new Map();
 
   /** @param dismissedAt returns when the user last dismissed the service with a {@link serviceKey} */
   constructor(readonly dismissedAt: (key: string) => number | undefined = () => undefined) {}
@@ -147,7 +152,7 @@ export class NameMemory {
   }
 
   /**
-   * Returns the evidence with the reaped instances, and the events of the other names that have gone or returned.
+   * Returns the evidence with the reaped instances and the lapsed mutes, and the events of the other names that have gone or returned.
    * @param now milliseconds since the epoch
    */
   next(
@@ -155,7 +160,7 @@ export class NameMemory {
     now: number,
   ): { readonly evidence: Evidence; readonly events: LiveEvent[]; readonly returns: LiveEvent[] } {
     const hosts = read.survey.hosts.map((host) => this.#withLastCrashes(host));
-    const evidence = { ...read, survey: { ...read.survey, hosts } };
+    const evidence = this.#withLapsed({ ...read, survey: { ...read.survey, hosts } }, now);
     const isOther = evidence.address?.identity?.match === 'other';
     const gone = isOther ? [] : evidence.datacenters.flatMap((seen) => this.#compare(evidence, seen, now));
     const at = new Date(now).toISOString();
@@ -164,6 +169,25 @@ export class NameMemory {
       events: goneEvents(gone, at),
       returns: this.#returned(gone).map((name) => ({ at, kind: 'name-back', ...name })),
     };
+  }
+
+  /** Sets aside the entries whose subjects have recovered earlier and no longer show it, until the document drops them. */
+  #withLapsed(evidence: Evidence, now: number): Evidence {
+    const { mutes = [] } = evidence;
+    const outdated = fatesOf(evidence).filter(isOutdated);
+    const recovering = new Map<string, number>();
+    const lapsed = new Set(mutes.map(muteText).filter((key) => this.#lapsed.has(key)));
+    for (const { mute, fate } of outdated) {
+      const key = muteText(mute);
+      const since = this.#recovering.get(key) ?? now;
+      recovering.set(key, since);
+      if (fate === 'recovered' || now - since >= REMOVAL_MS) lapsed.add(key);
+    }
+    [this.#lapsed, this.#recovering] = [lapsed, recovering];
+    const earlier = mutes.filter((mute) => lapsed.has(muteText(mute)) && !recovering.has(muteText(mute)));
+    return earlier.length === 0
+      ? evidence
+      : { ...evidence, mutes: mutes.filter((mute) => !earlier.includes(mute)), lapsed: earlier };
   }
 
   /** Returns the services that answer again, and notes those that are now missing. */
@@ -203,10 +227,13 @@ export class NameMemory {
     if (names === undefined) return [];
     const gone: Name[] = [];
     // The mute of a service covers its tags only if it has gone as a whole. Its own name comes before theirs.
-    const isMuted = (name: Name): boolean => {
+    const isMuted = ({ outage, ...known }: Known): boolean => {
+      const { mutes = [] } = evidence;
+      const name = { ...known, state: 'down' };
       const own = { ...name, tag: undefined };
-      const covering = names.has(keyOf(own)) ? [name] : [name, own];
-      return covering.some((one) => isNameMuted(evidence.mutes ?? [], { ...one, state: 'down' }));
+      return (names.has(keyOf(own)) ? [name] : [name, own]).some(
+        (one) => isNameMuted(mutes, one) || outage?.atFault.every((at) => isInstanceMuted(mutes, one, at)),
+      );
     };
     for (const [key, old] of before?.names ?? []) {
       const current = names.get(key);

@@ -1,12 +1,15 @@
 /** The words in which every command and the app report a name. Pure. */
-import { firstOf, type Message, msg, plural, type Text } from '../../text/index.js';
-import { type Mute, muteText } from '../../values/mutes.js';
+import { groupBy } from '../../group-by.js';
+import { suggestCommand } from '../../text/actions.js';
+import { firstOf, type Message, msg, plural, suggest, type Text } from '../../text/index.js';
+import { isExact, type Mute, muteText } from '../../values/mutes.js';
 import type { NameVerdict } from './types.js';
 import { hasNonePassing } from './verdict.js';
 
 type Named = Pick<NameVerdict, 'datacenter' | 'service' | 'tags'>;
 
 const MAX_TAGS = 5;
+const PRUNE = ['raftyard', 'mute', 'FILE', '--prune'];
 
 /** @param several whether the cluster has several datacenters */
 function subjectOf({ datacenter, service, tags }: Named, several: boolean): Text {
@@ -51,14 +54,41 @@ export function isReaped({ troubled }: NameVerdict): boolean {
   return ofOutage.length > 0 && ofOutage.every(({ standing }) => standing === 'reaped');
 }
 
-/** Returns the entries of `mute` that accept a verdict. */
-export function mutesFor({ datacenter, service, tags, state, muted }: NameVerdict, several: boolean): Mute[] {
-  if (state === 'excused' || muted) return [];
-  const place = { ...(several && { datacenter }), service };
-  return tags.length === 0
-    ? [{ ...place, state }]
-    : tags.slice(0, MAX_TAGS).map((tag) => ({ ...place, tag, state }));
-}
+/** Returns the exact entries of `mute` that accept a verdict. */
+export const mutesFor = ({ datacenter, mutes }: NameVerdict, several: boolean): Mute[] =>
+  mutes.map((mute) => ({ ...(several && { datacenter }), ...mute }));
+
+const MAX_ENTRIES = 3;
 
 export const muteHint = (mutes: readonly Mute[]): Message =>
-  msg`If that is intended, add \`${mutes.map(muteText).join(', ')}\` to the document’s mute list.`;
+  mutes.length > MAX_ENTRIES
+    ? msg`If that is intended, add its ${mutes.length} entries to the document’s mute list${suggest('mute')}.`
+    : msg`If that is intended, add \`${mutes.map(muteText).join(', ')}\` to the document’s mute list${mutes.every(isExact) ? suggest('mute') : ''}.`;
+
+function subjectsOf(mutes: readonly Mute[]): Text[] {
+  const bySubject = groupBy(mutes, ({ datacenter, node, instance }) => `${datacenter} ${node} ${instance}`);
+  return [...bySubject.values()].map(([{ node = '', instance }]) =>
+    instance === undefined ? node : msg`${instance} on ${node}`,
+  );
+}
+
+/** Returns the one line for these entries to remove. */
+export function pruneText(code: 'mute-outdated' | 'mute-unused', mutes: readonly Mute[]): Message {
+  const subjects = subjectsOf(mutes);
+  const [names, prune] = [firstOf(subjects), suggestCommand('mute', PRUNE.join(' '), PRUNE)];
+  return code === 'mute-outdated'
+    ? plural(
+        subjects.length,
+        msg`good news: what was muted for ${names} has recovered, so remove the outdated entry${prune}`,
+        msg`good news: what was muted for ${names} has recovered, so remove the outdated entries${prune}`,
+      )
+    : plural(
+        subjects.length,
+        msg`the muted ${names} is no longer registered, so its entry can be removed${prune}`,
+        msg`the muted ${names} are no longer registered, so their entries can be removed${prune}`,
+      );
+}
+
+/** For an entry that `raftyard mute` would keep, because only a watcher has seen the recovery. */
+export const lapsedText = (mute: Mute): Message =>
+  msg`${subjectsOf([mute])} had recovered for a while, so its mute is outdated: remove \`${muteText(mute)}\` from the document`;

@@ -1,7 +1,8 @@
 /** The verdict on the names of a service. */
+import type { Mute } from '../../values/mutes.js';
 
 /**
- * `waiting`: it has no port, and its check has no output yet. `crashed`: its container crashed, or did not start. `reaped`: a watcher saw
+ * `waiting`: it has no port, and its check has no output and has never changed. `crashed`: its container crashed, or did not start. `reaped`: a watcher saw
  * it fail and then leave the catalog. `redeploying`: it fails during its host's turn of a redeploy, while another instance answers.
  */
 export type Standing =
@@ -21,7 +22,7 @@ export interface JudgedInstance {
   readonly portless?: true;
   /** The name of its crashed container. */
   readonly container?: string;
-  /** The worst state that it causes; absent if it is excused, or its names are muted. */
+  /** The worst state that it causes; absent if it is excused or muted. */
   readonly reported?: 'down' | 'degraded';
 }
 
@@ -38,6 +39,8 @@ export interface NameVerdict {
   readonly inDns: number;
   /** The instances that do not pass. */
   readonly troubled: readonly JudgedInstance[];
+  /** The exact entries that would accept the reported instances, without their datacenter. */
+  readonly mutes: readonly Mute[];
 }
 
 /** An instance that counts for its names, although the catalog may not have it. */

@@ -1,5 +1,5 @@
 import { groupBy } from '../../group-by.js';
-import { isNameMuted, type Mute } from '../../values/mutes.js';
+import { isInstanceMuted, isNameMuted, type Mute } from '../../values/mutes.js';
 import { isResolvableLabel } from '../lookup-name.js';
 import { maintenanceOf } from '../maintenance.js';
 import { looksUnstarted } from '../new-checks.js';
@@ -45,7 +45,7 @@ export const candidateOf = (instance: LiveServiceInstance, onlyPassing: boolean)
 
 type Standings = Pick<Candidate, 'standing'>;
 
-const isInDns = ({ standing }: Standings): boolean => standing === 'passing' || standing === 'warning';
+export const isInDns = ({ standing }: Standings): boolean => standing === 'passing' || standing === 'warning';
 const isExcused = ({ standing }: Standings): boolean =>
   ['maintenance', 'waiting', 'redeploying'].includes(standing);
 const isAtFault = (one: Standings): boolean => one.standing !== 'passing' && !isExcused(one);
@@ -92,6 +92,21 @@ export function judgeNames(instances: readonly Candidate[]): [JudgedName, ...Jud
   return [judgeName(undefined, instances), ...ofTags];
 }
 
+/** An instance that only warns still gets requests, so its entry must not accept its failure. */
+const entryFor = (
+  service: string,
+  tag: string | undefined,
+  state: 'down' | 'degraded',
+  { node, id, standing }: Candidate,
+): Mute => ({
+  service,
+  ...(tag !== undefined && { tag }),
+  state,
+  node,
+  instance: id,
+  ...(standing === 'warning' && { check: 'warning' }),
+});
+
 /**
  * Returns the one verdict on a service and its tags; undefined if all instances pass.
  * @param only limits it to this tag
@@ -108,12 +123,17 @@ export function judgeService(
   const [service, ...ofTags] = judgeNames(all);
   const names = service.state === 'down' ? [service] : [service, ...ofTags];
   const own = names.find(({ tag }) => tag === only) ?? service;
-  const muted = names.filter(({ tag, state }) => isNameMuted(mutes, { ...place, tag, state }));
-  const accepted = new Set(muted.flatMap(({ atFault }) => atFault));
+  const unaccepted = ({ tag, state, atFault }: JudgedName): Candidate[] => {
+    const name = { ...place, tag, state };
+    return isNameMuted(mutes, name) ? [] : atFault.filter((one) => !isInstanceMuted(mutes, name, one));
+  };
+  const open = new Map(names.map((name) => [name, new Set(unaccepted(name))]));
+  const accepted = new Set(names.flatMap((name) => name.atFault.filter((one) => !open.get(name)?.has(one))));
+  const openIn = (name: JudgedName): Candidate[] => [...(open.get(name) ?? [])];
   const allDown = (only === undefined ? names : [own]).filter(({ state }) => state === 'down');
-  const down = allDown.filter((name) => !muted.includes(name));
-  const ofOutage = new Set(down.flatMap(({ atFault }) => atFault));
-  const ofRisk = new Set(own.atFault.filter((one) => !accepted.has(one)));
+  const down = allDown.filter((name) => openIn(name).length > 0);
+  const ofOutage = new Set(down.flatMap(openIn));
+  const ofRisk = new Set(own.atFault.filter((one) => !accepted.has(one) && !ofOutage.has(one)));
   const isMuted = ofOutage.size + ofRisk.size === 0 && own.atFault.length + allDown.length > 0;
   const shownDown = isMuted ? allDown : down;
   const otherwise = own.state === 'degraded' ? 'degraded' : 'excused';
@@ -129,6 +149,10 @@ export function judgeService(
       if (ofOutage.has(one)) return { ...instance, reported: 'down' };
       return ofRisk.has(one) ? { ...instance, reported: 'degraded' } : instance;
     }),
+    mutes: [
+      ...down.flatMap((name) => openIn(name).map((one) => entryFor(place.service, name.tag, 'down', one))),
+      ...[...ofRisk].map((one) => entryFor(place.service, undefined, 'degraded', one)),
+    ],
   };
 }
 

@@ -18,6 +18,7 @@ import { gapProblems } from './gaps.js';
 import { HOST_RULES } from './hosts.js';
 import { LOST_DATA_RULE } from './lost-data.js';
 import { MEMBER_RULES } from './members.js';
+import { pruneProblems, withNodeMutes } from './mutes.js';
 import { NAMES_RULE } from './names.js';
 import { OPEN_WORK_RULE } from './open-work.js';
 import { OWN_HOST_RULE } from './own-host.js';
@@ -59,7 +60,11 @@ export function* problemSteps(
     yield;
   }
   const found = [
-    ...results.flatMap(({ problems }) => problems),
+    ...withNodeMutes(
+      results.flatMap(({ problems }) => problems),
+      cluster,
+    ),
+    ...pruneProblems(cluster),
     ...gapProblems(
       results.flatMap(({ skipped }) => skipped),
       cluster,

@@ -1,5 +1,6 @@
 /** Reports the verdicts on names. */
 import { msg } from '../../text/index.js';
+import { mutesExcept } from '../../values/mutes.js';
 import { type DatacenterEvidence, isPending, PENDING } from '../evidence.js';
 import { needsPassing, verdictsOf } from '../names/index.js';
 import { goneText, isReaped, muteHint, mutesFor, verdictText } from '../names/text.js';
@@ -8,9 +9,10 @@ import { hasNonePassing } from '../names/verdict.js';
 import { problem, VERDICT_CODES } from '../problems.js';
 import { checksOf } from '../sight.js';
 import type { LiveEvent, LiveProblem } from '../types.js';
-import { eachDatacenter, rule } from './rule.js';
+import { type Cluster, eachDatacenter, rule } from './rule.js';
 
-function problemsOf(verdict: NameVerdict, seen: DatacenterEvidence, several: boolean): LiveProblem[] {
+function problemsOf(verdict: NameVerdict, seen: DatacenterEvidence, cluster: Cluster): LiveProblem[] {
+  const several = cluster.datacenters.length > 1;
   const { datacenter, service, state, tags, troubled, muted } = verdict;
   const place = { datacenter, service };
   const message = verdictText(verdict, several);
@@ -22,10 +24,12 @@ function problemsOf(verdict: NameVerdict, seen: DatacenterEvidence, several: boo
       : [];
   const degraded =
     hasNonePassing(verdict) && needsPassing(seen, service) ? 'service-unavailable' : 'name-degraded';
-  const mutes = mutesFor(verdict, several);
+  // The document still has a lapsed entry, which must be removed first.
+  const mutes = mutesExcept(mutesFor(verdict, several), cluster.evidence.lapsed);
+  const hint = mutes.length === 0 ? undefined : muteHint(mutes);
   return [
     {
-      ...problem(state === 'down' ? 'name-down' : degraded, place, message, muteHint(mutes)),
+      ...problem(state === 'down' ? 'name-down' : degraded, place, message, hint),
       ...(tags.length > 0 && { tags }),
       nodes: [...new Set(troubled.flatMap(({ node, reported }) => (reported === state ? node : [])))],
       mutes,
@@ -55,6 +59,5 @@ export const NAMES_RULE = rule({
       ? undefined
       : { verdicts: current(verdicts) };
   },
-  check: ({ verdicts }, { seen }, { datacenters }) =>
-    verdicts.flatMap((one) => problemsOf(one, seen, datacenters.length > 1)),
+  check: ({ verdicts }, { seen }, cluster) => verdicts.flatMap((one) => problemsOf(one, seen, cluster)),
 });

@@ -46,8 +46,9 @@ function folded(lines: readonly string[], most: number, style: Style, { verbose 
 }
 
 function heading({ severity, likely, message, code }: Finding | Note, style: Style): string {
+  const isCause = code !== 'unexplained' && code !== 'mute-outdated';
   const text = {
-    fault: `${style('red', code === 'unexplained' ? msg`problem:` : likely ? msg`likely cause:` : msg`cause:`)} ${style('bold', message)}`,
+    fault: `${style('red', !isCause ? msg`problem:` : likely ? msg`likely cause:` : msg`cause:`)} ${style('bold', message)}`,
     risk: `${style('yellow', msg`risk:`)} ${style('yellow', message)}`,
     note: `${style('cyan', msg`note:`)} ${style.say(message)}`,
   };
@@ -71,6 +72,7 @@ const nextStep = ({ next, mutes }: Finding | Note): Message =>
   mutes ? msg`${next} ${muteHint(mutes)}` : next;
 
 function findingLines(finding: Finding | Note, asOf: string, style: Style, options: PrintOptions): string[] {
+  if (finding.prune) return [heading(finding, style)];
   const { say } = style;
   const evidence = finding.evidence.map((one) => observationLine(one, asOf, style, options.verbose));
   const symptoms = [...new Set(finding.symptoms.map(({ message }) => say(message)))];

@@ -3,6 +3,8 @@
 import { canRun, offersOf } from '../../../../shared/availability.js';
 import type { LiveProblem, Remedy } from '../../../../shared/live/index.js';
 import type { FoldedProblem } from '../../../../shared/live/names/fold.js';
+import { muteHint } from '../../../../shared/live/names/text.js';
+import { isVerdict } from '../../../../shared/live/problems.js';
 import { ownRemedies, remedyTest, suggestedBy } from '../../../../shared/live/remedies.js';
 import type { DatacenterStatus } from '../../../../shared/live/status.js';
 import { commandLine, quote } from '../../../../shared/shell/index.js';
@@ -89,7 +91,10 @@ function ownAdvice(problem: LiveProblem, { say }: Style): string[] {
     ({ action, words }) => words?.slice(0, 2).join(' ') ?? commandOf(action).replace(/ FILE$/, ''),
   );
   const commands = remedies.filter((one) => !named.some((start) => one.startsWith(start)));
-  return [...(hint === undefined ? [] : [hint]), ...commands.map((one) => say(msg`Try: ${one}`))].map(
-    (line) => `    ${line}`,
-  );
+  return [
+    ...(hint === undefined ? [] : [hint]),
+    ...commands.map((one) => say(msg`Try: ${one}`)),
+    // The hint of a verdict is its offer.
+    ...(problem.mutes && !isVerdict(problem) ? [say(muteHint(problem.mutes))] : []),
+  ].map((line) => `    ${line}`);
 }
