@@ -100,6 +100,30 @@ it('rereads the mutes while it watches, and does not call a muted name resolved'
   expect(watch.output()).not.toContain('resolved');
 });
 
+it('excuses a job without output only until its check has changed', async () => {
+  mute();
+  await register();
+  const job = { Name: 'job', Check: { TTL: '1h' } };
+  await consul.http('PUT', 'agent/service/register', JSON.stringify(job));
+  onTestFinished(async () => void (await consul.http('PUT', 'agent/service/deregister/job')));
+  expect(await cli(['status', file])).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('is waiting'),
+  });
+  for (const [result, status] of [
+    ['pass', 'passing'],
+    ['fail', 'critical'],
+  ]) {
+    await consul.http('PUT', `agent/check/${result}/service:job`);
+    await expect.poll(() => consul.http('GET', 'health/checks/job'), SOON).toContain(status);
+  }
+  for (const words of [['status'], ['doctor'], ['lookup', 'job']])
+    expect(await cli(words.toSpliced(1, 0, file)), words[0]).toMatchObject({
+      code: 1,
+      stdout: expect.stringContaining('service job is down'),
+    });
+});
+
 more.it('keeps a name down that Consul has reaped, until it answers', async () => {
   mute();
   await register();

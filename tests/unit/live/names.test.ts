@@ -11,12 +11,13 @@ import {
 } from '../../../src/shared/live/index.js';
 import { foldedByName } from '../../../src/shared/live/names/fold.js';
 import { NameMemory } from '../../../src/shared/live/names/memory.js';
+import { NewChecks } from '../../../src/shared/live/new-checks.js';
 import { gapsOver } from '../../../src/shared/live/rules/index.js';
 import { goneNote } from '../../../src/shared/live/rules/names.js';
 import { complete, visibleIn } from '../../../src/shared/reading.js';
 import { english, msg } from '../../../src/shared/text/index.js';
 import { claimId } from '../../../src/shared/values/claims.js';
-import type { Mute } from '../../../src/shared/values/mutes.js';
+import { isExact, type Mute, mutesExcept } from '../../../src/shared/values/mutes.js';
 import {
   failed,
   healthy,
@@ -34,6 +35,7 @@ const CHECKS = {
   unchecked: [],
   paused: [{}, { id: '_service_maintenance:db' }],
   unstarted: [{ output: '' }],
+  silent: [{ output: '', hasChanged: true }],
   unhealthy: [{ output: '', id: healthCheckId('db') }],
   'node-failed': [{ id: 'serfHealth', serviceId: '', service: '' }],
   'node-warns': [{ status: 'warning', serviceId: '', service: '' }],
@@ -96,6 +98,12 @@ const codesOf = (problems: readonly { code: string; tags?: readonly string[] }[]
 const DEAD_MASTER = cluster(['fails', 'master'], ['passes', 'replica']);
 const DOWN: Mute = { service: 'db', state: 'down' };
 const DEGRADED: Mute = { service: 'db', state: 'degraded' };
+const FIRST = { node: 'node1', instance: 'db' };
+const DEAD: Mute = { ...DOWN, ...FIRST };
+const STANDBY: Mute = { ...DEGRADED, ...FIRST };
+const WARNS: Mute = { ...STANDBY, check: 'warning' };
+/** Its host has no crashed container. */
+const surveyed = (seen: Evidence): Evidence => withSurvey(seen, { hosts: [hostSurvey('node1', {})] });
 
 it.each<[string, Evidence, string]>([
   ['passing instances', cluster(['passes'], ['unchecked']), ''],
@@ -124,6 +132,7 @@ it.each<[string, Evidence, string]>([
     'check-critical name-down service-maintenance',
   ],
   ['a job that has not run', cluster(['unstarted', 'a', 0]), 'name-waiting'],
+  ['a job that has failed without output', cluster(['silent', 'a', 0]), 'check-critical name-down'],
   ['a job that has failed', cluster(['fails', 'a', 0]), 'check-critical name-down'],
   ['a new check of a port', cluster(['unstarted']), 'check-critical name-down'],
   ['a HEALTHCHECK without a port', cluster(['unhealthy', 'a', 0]), 'check-critical name-down'],
@@ -145,14 +154,78 @@ it.each<[string, Evidence, string]>([
     'check-critical name-down',
   ],
   ['the mute of a risk', muting(cluster(['fails']), { code: 'service-down' }), 'check-critical name-down'],
+  [
+    'two dead tags beside another failure',
+    cluster(['fails', 'a b'], ['warns'], ['fails']),
+    'check-critical check-critical name-down:a,b',
+  ],
+  ['an exact standby', muting(cluster(['fails'], ['passes']), STANDBY), ''],
+  [
+    'a failure beside it',
+    muting(cluster(['fails'], ['passes'], ['fails']), STANDBY),
+    'check-critical name-degraded',
+  ],
+  [
+    'an outage beside it',
+    muting(cluster(['fails'], ['fails']), STANDBY),
+    'check-critical check-critical name-down',
+  ],
+  ['its dead tag', muting(DEAD_MASTER, STANDBY), 'check-critical name-down:master'],
+  ['an exact tag', muting(DEAD_MASTER, { ...DEAD, tag: 'Master' }), ''],
+  [
+    'another dead tag of that instance',
+    muting(cluster(['fails', 'a b'], ['passes']), { ...DEAD, tag: 'a' }),
+    'check-critical name-down:b',
+  ],
+  ['an exact dead instance', muting(cluster(['fails', 'a']), { ...DEAD, node: 'NODE1' }), ''],
+  ['a second dead instance', muting(cluster(['fails'], ['fails']), DEAD), 'check-critical name-down'],
+  ['an exact crash', muting(withCrash(cluster()), { ...DEAD, node: 'node4' }), 'container-crashed'],
+  ['an exact warning', muting(cluster(['warns']), WARNS), ''],
+  [
+    'the failure of an instance that warned',
+    muting(cluster(['fails'], ['passes']), WARNS),
+    'check-critical name-degraded',
+  ],
+  ['a recovered instance', muting(cluster(['passes']), STANDBY), 'mute-outdated'],
+  [
+    'a name that answers again',
+    muting(cluster(['fails'], ['passes']), DEAD),
+    'check-critical mute-outdated name-degraded',
+  ],
+  [
+    'a tag that answers again',
+    muting(cluster(['paused', 'a'], ['passes', 'a']), { ...DEAD, tag: 'a' }),
+    'mute-outdated service-maintenance',
+  ],
+  ['a muted instance in maintenance', muting(cluster(['paused']), DEAD), 'service-maintenance'],
+  ['a muted instance that has left', muting(surveyed(cluster()), DEAD), 'mute-unused'],
+  ['one that may have crashed on an unread host', muting(cluster(), DEAD), ''],
+  [
+    'an exact mute for a datacenter that is gone',
+    muting(cluster(['passes']), { ...DEAD, datacenter: 'dc2' }),
+    'mute-unused',
+  ],
+  [
+    'a recovery in an unread catalog',
+    muting(withReadings(cluster(['passes']), { troubled: failed('timeout') }), DEAD),
+    'unreadable',
+  ],
+  ['a released entry of a healthy service', muting(cluster(['passes']), DOWN, DEGRADED), ''],
   ['an unread catalog', withReadings(cluster(['warns']), { troubled: failed('timeout') }), 'unreadable'],
 ])('judges %s', (_, seen, expected) => {
   const { problems } = liveStateOf(seen);
   expect(codesOf(problems)).toBe(expected);
   const offered = problems.flatMap(({ mutes = [] }) => mutes);
+  const kept = mutesExcept(
+    seen.mutes ?? [],
+    problems.flatMap(({ prune = [] }) => prune),
+  );
+  expect(offered.filter((mute) => !isExact(mute))).toEqual([]);
   if (offered.length > 0)
     expect(
-      liveStateOf(muting(seen, ...offered)).problems.filter(({ severity }) => severity !== 'note'),
+      liveStateOf(muting(seen, ...kept, ...offered)).problems.filter(
+        ({ severity, mutes, prune }) => severity !== 'note' || mutes || prune,
+      ),
     ).toEqual([]);
 });
 
@@ -165,6 +238,26 @@ it('keeps the row of a crashed service, and counts a crash among its instances',
   expect(tallies(withCrash(cluster(['passes', 'master'])))).toMatchObject([
     { instances: 2, failing: 1, verdict: 'degraded' },
   ]);
+});
+
+it('gives all outdated entries one line with the command', () => {
+  const { problems } = liveStateOf(
+    muting(cluster(['passes']), DEAD, STANDBY, { node: 'node2', state: 'down' }),
+  );
+  expect(foldedByName(problems).map(({ message, prune }) => [english(message), prune?.length])).toEqual([
+    [
+      expect.stringMatching(
+        /^good news: .*service db.*db on node1.* node2 .*\(raftyard mute FILE --prune\)$/,
+      ),
+      3,
+    ],
+  ]);
+});
+
+it('does not take a muted instance for recovered while its new check has yet to run', () => {
+  const checks = new NewChecks();
+  checks.without(muting(cluster(), DEAD), 0);
+  expect(liveStateOf(checks.without(muting(cluster(['unstarted']), DEAD), 1)).problems).toEqual([]);
 });
 
 it('gives the many services that a node degrades one line', () => {
@@ -239,6 +332,28 @@ describe('a watcher', () => {
       'keeps a reaped tag of a muted service that answers',
       [DEAD_MASTER, muting(cluster(['passes', 'replica']), DOWN)],
       'notes name-down:master',
+    ],
+    ['withdraws a reaped instance that is muted', [FAILING, EMPTY, muting(EMPTY, DEAD)], `withdrawn ${BOTH}`],
+    [
+      'reports the recovery of a muted instance',
+      [muting(FAILING, DEAD), muting(UP, DEAD)],
+      'began mute-outdated',
+    ],
+    ['reports its next failure', [muting(UP, DEAD), muting(FAILING, DEAD)], `began ${BOTH}`],
+    [
+      'accepts an entry that was removed and added again',
+      [muting(UP, DEAD), FAILING, muting(FAILING, DEAD)],
+      `withdrawn ${BOTH}`,
+    ],
+    [
+      'remembers no recovery if only the check was missing for a moment',
+      [muting(cluster(['unchecked']), DEAD), muting(FAILING, DEAD)],
+      'ended mute-outdated',
+    ],
+    [
+      'remembers the recovery of an instance without a check that has lasted',
+      [muting(cluster(['unchecked']), DEAD), 30, muting(cluster(['unchecked']), DEAD), muting(FAILING, DEAD)],
+      `began ${BOTH}`,
     ],
     ['withdraws a dismissed name', [FAILING, EMPTY, 'dismiss', EMPTY], `withdrawn ${BOTH}`],
     [

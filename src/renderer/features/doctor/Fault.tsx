@@ -14,6 +14,7 @@ import { HintButtons } from '../../ui/HintButtons.js';
 import { Paged } from '../../ui/Paged.js';
 import { withCode } from '../../ui/with-code.js';
 import styles from './doctor.module.css';
+import { MuteButton } from './MuteButton.js';
 import { Sentence, Sentences } from './Sentences.js';
 
 const EVIDENCE_PER_PAGE = 5;
@@ -65,6 +66,7 @@ export function Fault({ first, ...props }: FindingProps & { readonly first: bool
             data-testid="doctor-show"
           />
         )}
+        {hasDocument && <MuteButton finding={finding} />}
       </div>
       {count > 0 && (
         <details className={styles.folded} open={code === 'unexplained'} data-testid="doctor-symptoms">

@@ -5,6 +5,7 @@ import { useSay } from '../../i18n/index.js';
 import { Paged } from '../../ui/Paged.js';
 import styles from './doctor.module.css';
 import { Facts, type FindingProps } from './Fault.js';
+import { MuteButton } from './MuteButton.js';
 import { Sentence } from './Sentences.js';
 
 const NOTES_PER_PAGE = 8;
@@ -35,6 +36,7 @@ export function Notes({ notes, ...shared }: NotesProps) {
                 </summary>
                 <Facts finding={note} {...shared} />
               </details>
+              {shared.hasDocument && note.prune && <MuteButton finding={note} />}
             </li>
           )}
         </Paged>

@@ -1,7 +1,7 @@
 /** The words in which every command and the app report a name. Pure. */
 import { groupBy } from '../../group-by.js';
 import { suggestCommand } from '../../text/actions.js';
-import { firstOf, type Message, msg, plural, suggest, type Text } from '../../text/index.js';
+import { english, firstOf, type Message, msg, plural, suggest, type Text } from '../../text/index.js';
 import { isExact, type Mute, muteText } from '../../values/mutes.js';
 import type { NameVerdict } from './types.js';
 import { hasNonePassing } from './verdict.js';
@@ -65,30 +65,35 @@ export const muteHint = (mutes: readonly Mute[]): Message =>
     ? msg`If that is intended, add its ${mutes.length} entries to the document’s mute list${suggest('mute')}.`
     : msg`If that is intended, add \`${mutes.map(muteText).join(', ')}\` to the document’s mute list${mutes.every(isExact) ? suggest('mute') : ''}.`;
 
-function subjectsOf(mutes: readonly Mute[]): Text[] {
-  const bySubject = groupBy(mutes, ({ datacenter, node, instance }) => `${datacenter} ${node} ${instance}`);
-  return [...bySubject.values()].map(([{ node = '', instance }]) =>
-    instance === undefined ? node : msg`${instance} on ${node}`,
-  );
+/** A name that was down can recover through another instance. */
+function recoveredIn({ state, service, tag, node = '', instance }: Mute): Text {
+  if (service === undefined) return node;
+  return state === 'down'
+    ? subjectOf({ datacenter: '', service, tags: tag === undefined ? [] : [tag] }, false)
+    : msg`${instance ?? ''} on ${node}`;
 }
+
+const goneIn = ({ node = '', instance }: Mute): Text =>
+  instance === undefined ? node : msg`${instance} on ${node}`;
 
 /** Returns the one line for these entries to remove. */
 export function pruneText(code: 'mute-outdated' | 'mute-unused', mutes: readonly Mute[]): Message {
-  const subjects = subjectsOf(mutes);
+  const all = mutes.map(code === 'mute-outdated' ? recoveredIn : goneIn);
+  const subjects = [...groupBy(all, english).values()].map(([first]) => first);
   const [names, prune] = [firstOf(subjects), suggestCommand('mute', PRUNE.join(' '), PRUNE)];
   return code === 'mute-outdated'
     ? plural(
         subjects.length,
-        msg`good news: what was muted for ${names} has recovered, so remove the outdated entry${prune}`,
-        msg`good news: what was muted for ${names} has recovered, so remove the outdated entries${prune}`,
+        msg`good news: ${names} has recovered, so remove its outdated mute${prune}`,
+        msg`good news: ${names} have recovered, so remove their outdated mutes${prune}`,
       )
     : plural(
         subjects.length,
-        msg`the muted ${names} is no longer registered, so its entry can be removed${prune}`,
-        msg`the muted ${names} are no longer registered, so their entries can be removed${prune}`,
+        msg`${names} is no longer registered, so you can remove its mute${prune}`,
+        msg`${names} are no longer registered, so you can remove their mutes${prune}`,
       );
 }
 
 /** For an entry that `raftyard mute` would keep, because only a watcher has seen the recovery. */
 export const lapsedText = (mute: Mute): Message =>
-  msg`${subjectsOf([mute])} had recovered for a while, so its mute is outdated: remove \`${muteText(mute)}\` from the document`;
+  msg`${recoveredIn(mute)} had recovered for a while, so its mute is outdated: remove \`${muteText(mute)}\` from the document`;

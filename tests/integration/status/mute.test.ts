@@ -1,0 +1,159 @@
+/** `raftyard mute` on a real Consul with the leftovers of the healthy set-ups in tests/incidents/blind/names. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { cli, started } from '../../by-address.js';
+import { type PlainConsul, plainConsul } from '../../plain-consul.js';
+import { temporaryFolder } from '../../temporary.js';
+
+const file = join(temporaryFolder('mute-'), 'shop.raftyard');
+const SOON = { timeout: 60_000 };
+const QUICK = { gossip_lan: { probe_interval: '300ms', probe_timeout: '200ms', suspicion_mult: 3 } };
+let consul: PlainConsul;
+let muted: string;
+
+type Instance = readonly [service: string, id: string, status: string, tag?: string];
+
+const UNTIDY: readonly Instance[] = [
+  ['billing', 'billing', 'passing'],
+  ['minecraft', 'minecraft', 'critical'],
+  ['search', 'search-live', 'passing', 'live'],
+  ['search', 'search-spare', 'passing', 'live'],
+  ['search', 'search-canary', 'critical', 'canary'],
+  ['rabbitmq', 'rabbitmq:mq0', 'critical'],
+  ['rabbitmq', 'rabbitmq:mq1', 'passing'],
+  ['rabbitmq', 'rabbitmq:mq2', 'passing'],
+  ['redis', 'redis-1', 'warning', 'primary'],
+  ['redis', 'redis-2', 'warning', 'primary'],
+];
+
+const put = (path: string, body: object) => consul.http('PUT', path, JSON.stringify(body));
+
+function register(...[Service, ID, Status, ...Tags]: Instance): Promise<string> {
+  const Check = { CheckID: ID, Name: 'answers', ServiceID: ID, Status, Output: 'an answer' };
+  const Port = 1000 + UNTIDY.findIndex(([, id]) => id === ID);
+  return put('catalog/register', {
+    Node: 'apps',
+    Address: '127.0.0.1',
+    Service: { ID, Service, Port, Tags },
+    Check,
+  });
+}
+
+const client = (name: string) =>
+  plainConsul({ join: consul, config: { ...QUICK, server: false, node_name: name } });
+
+async function kill(agent: PlainConsul, name: string): Promise<void> {
+  await agent.stop();
+  await expect.poll(() => consul.http('GET', `health/node/${name}`), SOON).toContain('critical');
+}
+
+/** Returns the exit codes of `status` and `doctor`. */
+const verdicts = async () => [(await cli(['status', file])).code, (await cli(['doctor', file])).code];
+const failing = (words: string) => ({ code: 1, stdout: expect.stringContaining(words) });
+
+beforeAll(async () => {
+  consul = await plainConsul({ config: QUICK });
+  await kill(await client('retired'), 'retired');
+  for (const instance of UNTIDY) await register(...instance);
+  expect(await cli(['import', '--address', consul.address, '--out', file])).toMatchObject({ code: 0 });
+  const document = `${readFileSync(file, 'utf8')}# Our own note.\n`;
+  writeFileSync(file, document);
+  expect(await verdicts()).toEqual([1, 1]);
+  expect(await cli(['mute', file])).toMatchObject({ code: 64, stdout: expect.stringContaining('+ { node') });
+  expect(readFileSync(file, 'utf8')).toBe(document);
+  expect(await cli(['mute', file, '--yes'])).toMatchObject({ code: 0 });
+  muted = readFileSync(file, 'utf8');
+  expect(muted).toBe(`${document}mute:
+  - { node: retired, state: down }
+  - { service: minecraft, state: down, node: apps, instance: minecraft }
+  - { service: rabbitmq, state: degraded, node: apps, instance: "rabbitmq:mq0" }
+  - { service: redis, state: degraded, node: apps, instance: redis-1, check: warning }
+  - { service: redis, state: degraded, node: apps, instance: redis-2, check: warning }
+  - { service: search, tag: canary, state: down, node: apps, instance: search-canary }
+`);
+});
+
+beforeEach(async () => {
+  writeFileSync(file, muted);
+  await put('catalog/deregister', { Node: 'apps' });
+  for (const instance of UNTIDY) await register(...instance);
+});
+
+it('makes an untidy cluster pass, and then has nothing to change', async () => {
+  expect(await verdicts()).toEqual([0, 0]);
+  const again = await cli(['mute', file, '--json']);
+  expect(JSON.parse(again.stdout)).toEqual({ file, changed: false, added: [], removed: [], remaining: [] });
+});
+
+it.each<Instance>([
+  ['rabbitmq', 'rabbitmq:mq1', 'critical'],
+  ['search', 'search-live', 'critical', 'live'],
+  ['redis', 'redis-1', 'critical', 'primary'],
+  ['minecraft', 'minecraft-new', 'critical'],
+  ['billing', 'billing', 'critical'],
+])('still reports the failure of %s (%s)', async (...instance) => {
+  await register(...instance);
+  expect(await cli(['status', file])).toMatchObject(
+    failing(`instance: ${instance[1].includes(':') ? '"' : ''}${instance[1]}`),
+  );
+  expect((await cli(['doctor', file])).stdout).toContain(`service ${instance[0]} is d`);
+});
+
+it('fails with one line after a recovery, until the entry is pruned', async () => {
+  await register('minecraft', 'minecraft', 'passing');
+  await register('rabbitmq', 'rabbitmq:mq0', 'passing');
+  for (const command of ['status', 'doctor']) {
+    const { code, stdout } = await cli([command, file]);
+    expect([code, ...stdout.split('\n').filter((line) => /minecraft|mq0|raftyard mute/.test(line))]).toEqual([
+      1,
+      expect.stringMatching(/good news.*raftyard mute .* --prune/),
+    ]);
+  }
+  expect(await cli(['lookup', file, 'minecraft'])).toMatchObject({ code: 0 });
+  await register('billing', 'billing', 'critical');
+  await put('catalog/deregister', { Node: 'apps', ServiceID: 'search-canary' });
+  expect(await cli(['mute', file, '--prune', '--yes'])).toMatchObject({ code: 0 });
+  expect(readFileSync(file, 'utf8')).toBe(muted.replace(/.*(minecraft|mq0|canary).*\n/g, ''));
+});
+
+it('remembers a recovery while it watches', async () => {
+  const watch = started('watch', file);
+  onTestFinished(watch.stop);
+  await expect.poll(watch.output, SOON).toContain(': healthy');
+  await register('minecraft', 'minecraft', 'passing');
+  await expect.poll(watch.output, SOON).toContain('good news');
+  await register('minecraft', 'minecraft', 'critical');
+  await expect.poll(watch.output, SOON).toContain('problem: service minecraft is down');
+});
+
+it('still reports another node that fails, and the return of the muted one', async () => {
+  await kill(await client('web1'), 'web1');
+  expect(await cli(['status', file])).toMatchObject(failing('{ node: web1, state: down }'));
+  expect(await cli(['mute', file, '--yes'])).toMatchObject({ code: 0 });
+  expect(await verdicts()).toEqual([0, 0]);
+  await consul.http('PUT', 'agent/force-leave/web1?prune');
+  await expect.poll(async () => (await cli(['status', file])).stdout, SOON).toContain('no longer registered');
+  await client('web1');
+  expect(await cli(['status', file])).toMatchObject(failing('good news'));
+});
+
+it('refuses without a leader, and if the catalog cannot be read', async () => {
+  const second = await plainConsul({ join: consul, config: QUICK });
+  await expect.poll(async () => JSON.parse(await consul.http('GET', 'status/peers')), SOON).toHaveLength(2);
+  await second.stop();
+  await expect.poll(() => consul.http('GET', 'status/leader'), SOON).toMatch(/^""/);
+  const secured = await plainConsul({ acl: true });
+  const withoutToken = `raftyard: 1\nid: 0b0e0c1e-0000-4000-8000-000000000000\nname: other\nconnection: { address: "${secured.address}" }\n`;
+  for (const [text, reason] of [
+    [muted, /quorum|no leader/],
+    [withoutToken, /ACL|token/],
+  ] as const) {
+    writeFileSync(file, text);
+    expect(await cli(['mute', file, '--yes'])).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(reason),
+    });
+    expect(readFileSync(file, 'utf8')).toBe(text);
+  }
+});
