@@ -12,7 +12,7 @@ import { parseResolver } from '../../../src/main/probes/resolv-conf.js';
 import { evaluate } from '../../../src/shared/doctor/index.js';
 import { nameserversOf } from '../../../src/shared/doctor/paths/dns.js';
 import type { ContainerSetup, PathsEvidence } from '../../../src/shared/doctor/paths/evidence.js';
-import { Network } from '../../../src/shared/doctor/paths/network.js';
+import { Network, type Place } from '../../../src/shared/doctor/paths/network.js';
 import { chooseTrips } from '../../../src/shared/doctor/paths/sample.js';
 import { walk } from '../../../src/shared/doctor/paths/walk.js';
 import { repairOf } from '../../../src/shared/doctor/repairs/index.js';
@@ -358,4 +358,33 @@ it('tries a connection that timed out again, with more patience, before it count
   expect(tried.trips.flatMap((trip) => walk(net, trip)).map(({ state }) => state)).toEqual(['ok', 'ok']);
   // The second run of host2 asks its own instance why host1 could not reach it.
   expect(runs.sort()).toEqual(['host1 1', 'host1 4', 'host2 1', 'host2 1']);
+});
+
+it('does not take another name server for an agent that has port 53 on one address of its host', () => {
+  const { paths } = evidenceOf('nameserver-order');
+  const [own, other] = ['192.0.2.1', '192.0.2.2'].map((address) => ({ address, port: 53 })) as [Place, Place];
+  const listeners = [
+    { ...own, protocol: 'udp' as const, process: 'consul' },
+    { ...other, protocol: 'udp' as const, process: 'python3' },
+  ];
+  const net = new Network({
+    ...paths,
+    agents: paths.agents.slice(0, 1).map((agent) => ({ ...agent, port: 53, space: undefined })),
+    hosts: paths.hosts
+      .filter(({ name }) => name === paths.agents[0]?.host)
+      .map(({ name, setup }) => ({
+        name,
+        setup: mapReading(setup, (host) => ({
+          ...host,
+          addresses: [own.address, other.address],
+          listeners,
+          forwarders: [],
+        })),
+      })),
+  });
+  expect(
+    net.hosts.flatMap((host) =>
+      [own, other].map((place) => net.server({ host }, place)?.agent !== undefined),
+    ),
+  ).toEqual([true, false]);
 });

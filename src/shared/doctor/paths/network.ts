@@ -60,6 +60,14 @@ export const covers = (listener: Place, { address, port }: Place): boolean =>
     isUnspecified(listener.address) ||
     sameAddress(listener.address, address));
 
+/** Returns whether another program listens at a place, while Consul has that port on other addresses. */
+function isBesideAgent(end: Space & Place): boolean {
+  const ofConsul = listenersIn(end, 'udp').filter(
+    ({ port, process }) => port === end.port && process === 'consul',
+  );
+  return ofConsul.length > 0 && !ofConsul.some((one) => covers(one, end));
+}
+
 export const isSameSpace = (a: Space, b: Space): boolean => a.host === b.host && a.space === b.space;
 
 /** Returns whether an address is a host's own on one of Docker's bridges. Other hosts do not reach it there. */
@@ -156,9 +164,10 @@ export class Network {
       return { host, space, port, isListening: false };
     const running = host.forwarders.filter((one) => one.isRunning && one.space === space);
     const known = running.find(({ listens }) => listens.some((one) => covers(one, end)));
-    const agent = known
-      ? undefined
-      : this.agentsOn(host).find((one) => one.space === space && one.port === port);
+    const agent =
+      known || isBesideAgent(end)
+        ? undefined
+        : this.agentsOn(host).find((one) => one.space === space && one.port === port);
     const isStub = /^127\.0\.0\.5[34]$/.test(to.address);
     const guessed = running.find(
       ({ program, listens }) => listens.length === 0 && (program === 'systemd-resolved') === isStub,
@@ -196,7 +205,8 @@ export class Network {
           );
     return all
       .map(({ address, port }) => ({ address: isIpAddress(address) ? address : '0.0.0.0', port }))
-      .filter((place) => this.server({ host }, place)?.forwarder === undefined);
+      .filter((place) => this.server({ host }, place)?.forwarder === undefined)
+      .filter((place) => agent.space !== undefined || !isBesideAgent({ host, ...place }));
   }
 
   mayDial(from: Space, address: string): boolean {
