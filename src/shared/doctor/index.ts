@@ -67,6 +67,7 @@ export function caseOf(read: InspectedEvidence) {
   };
   return {
     start,
+    ofStatus: problems,
     notes: problems.filter(({ code }) => code === 'unchecked'),
     verdicts: problems.filter(isVerdict),
     remarks: problems.filter(hasNoteCode).filter(({ prune }) => !prune),

@@ -3,13 +3,12 @@
 import { RaftyardError } from '../errors.js';
 import { verdictsOf } from '../live/names/index.js';
 import { isAboutData } from '../live/server-sets.js';
-import { buildLiveState } from '../live/state.js';
 import { isUnread, LEADERLESS } from '../live/status.js';
 import type { LiveProblem } from '../live/types.js';
 import { gapOf } from '../reading.js';
 import { english, type Message, msg, suggest, type Text } from '../text/index.js';
 import { isExact, type Mute, mutesExcept, muteText } from '../values/mutes.js';
-import { evaluate } from './index.js';
+import { caseOf, evaluate } from './index.js';
 import type { InspectedEvidence } from './types.js';
 
 /** Entries, and why they are added or removed. */
@@ -52,12 +51,14 @@ export function reviewMutes(
 ): MuteReview {
   const judge = (mutes: readonly Mute[]) => ({
     ...evaluate(evidence, mutes),
-    problems: buildLiveState({ ...evidence, mutes }, null, evidence.inspection.at).problems,
+    problems: caseOf({ ...evidence, mutes }).ofStatus,
   });
   const now = judge(written);
   const obstacle = now.problems.find(isUncertain) ?? now.findings.find(isAboutData);
   if (obstacle !== undefined) throw refusal(obstacle.message);
-  const [gap] = [...verdictsOf(evidence).values()].flatMap((reading) => gapOf(reading) ?? []);
+  const [gap] = [...verdictsOf(caseOf(evidence).start.evidence).values()].flatMap(
+    (reading) => gapOf(reading) ?? [],
+  );
   if (gap !== undefined) throw refusal(gap.reason);
   const pruned = (code: string): Mute[] =>
     [...now.findings, ...now.notes].flatMap((one) => (one.code === code && one.prune) || []);

@@ -5,6 +5,7 @@ import { beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { cli, started } from '../../by-address.js';
 import { type PlainConsul, plainConsul } from '../../plain-consul.js';
 import { temporaryFolder } from '../../temporary.js';
+import { until } from '../../until.js';
 
 const file = join(temporaryFolder('mute-'), 'shop.raftyard');
 const SOON = { timeout: 60_000 };
@@ -12,7 +13,7 @@ const QUICK = { gossip_lan: { probe_interval: '300ms', probe_timeout: '200ms', s
 let consul: PlainConsul;
 let muted: string;
 
-type Instance = readonly [service: string, id: string, status: string, tag?: string];
+type Instance = [service: string, id: string, status: string, ...tags: string[]];
 
 const UNTIDY: readonly Instance[] = [
   ['billing', 'billing', 'passing'],
@@ -45,7 +46,9 @@ const client = (name: string) =>
 
 async function kill(agent: PlainConsul, name: string): Promise<void> {
   await agent.stop();
-  await expect.poll(() => consul.http('GET', `health/node/${name}`), SOON).toContain('critical');
+  await until(`${name} fails`, SOON.timeout, async () =>
+    (await consul.http('GET', `health/node/${name}`)).includes('critical'),
+  );
 }
 
 /** Returns the exit codes of `status` and `doctor`. */
@@ -127,20 +130,21 @@ it('remembers a recovery while it watches', async () => {
   await expect.poll(watch.output, SOON).toContain('problem: service minecraft is down');
 });
 
-it('still reports another node that fails, and the return of the muted one', async () => {
-  await kill(await client('web1'), 'web1');
+it('reports a muted node that is alive, and another node that fails', async () => {
+  const web = await client('web1');
+  writeFileSync(file, `${muted}  - { node: web1, state: down }\n`);
+  expect(await cli(['status', file])).toMatchObject(failing('good news: web1 has recovered'));
+  expect(await cli(['mute', file, '--yes'])).toMatchObject({ code: 0 });
+  await kill(web, 'web1');
   expect(await cli(['status', file])).toMatchObject(failing('{ node: web1, state: down }'));
   expect(await cli(['mute', file, '--yes'])).toMatchObject({ code: 0 });
   expect(await verdicts()).toEqual([0, 0]);
-  await consul.http('PUT', 'agent/force-leave/web1?prune');
-  await expect.poll(async () => (await cli(['status', file])).stdout, SOON).toContain('no longer registered');
-  await client('web1');
-  expect(await cli(['status', file])).toMatchObject(failing('good news'));
 });
 
 it('refuses without a leader, and if the catalog cannot be read', async () => {
   const second = await plainConsul({ join: consul, config: QUICK });
-  await expect.poll(async () => JSON.parse(await consul.http('GET', 'status/peers')), SOON).toHaveLength(2);
+  const voters = async () => (await consul.http('GET', 'operator/raft/configuration')).match(/"Voter":true/g);
+  await expect.poll(voters, SOON).toHaveLength(2);
   await second.stop();
   await expect.poll(() => consul.http('GET', 'status/leader'), SOON).toMatch(/^""/);
   const secured = await plainConsul({ acl: true });

@@ -2,7 +2,9 @@
 import { expect, it } from 'vitest';
 import { styleIn } from '../../../src/main/cli/print/style.js';
 import { resultLines } from '../../../src/main/features/doctor/cli/print.js';
-import { evaluate } from '../../../src/shared/doctor/index.js';
+import { caseOf, evaluate } from '../../../src/shared/doctor/index.js';
+import { entriesOf, reviewMutes } from '../../../src/shared/doctor/mute-review.js';
+import { reachedInstances } from '../../../src/shared/doctor/paths/index.js';
 import { parseReport } from '../../../src/shared/doctor/report.js';
 import type { Mute } from '../../../src/shared/values/mutes.js';
 import { untidyReports } from '../../incidents/untidy/recordings.js';
@@ -22,7 +24,16 @@ it.each(Object.keys(REPORTS))(
   (name) => {
     const { evidence } = parseReport(JSON.stringify(REPORTS[name]), name);
     const mutes = DOWN[name.slice(0, 3)] ?? [];
-    expect(faultsOf(evaluate(evidence)).flatMap((one) => one.mutes)).toEqual(mutes);
+    expect(faultsOf(evaluate(evidence)).flatMap((one) => one.mutes)).toEqual(
+      mutes.map((mute) => ({ ...mute, node: expect.any(String), instance: expect.any(String) })),
+    );
+    const exact = entriesOf(reviewMutes(evidence, [], () => true));
+    expect(reviewMutes(evidence, exact, () => true)).toEqual({
+      add: [],
+      outdated: [],
+      unused: [],
+      remaining: [],
+    });
     const result = evaluate(evidence, mutes);
     expect(faultsOf(result)).toEqual([]);
     const [headline, ...notes] = resultLines(result, styleIn('en', false), { verbose: false }).filter(
@@ -61,3 +72,25 @@ it.each([
     expect(faultsOf(evaluate(evidence, offered))).toEqual([]);
   },
 );
+
+it('accepts one instance that only the doctor finds dead, until it can be reached or is gone', () => {
+  const name = 'u04-traefik-and-registrator/host';
+  const { evidence } = parseReport(JSON.stringify(REPORTS[name]).replaceAll('wiki-443', 'api-443'), name);
+  const code = 'instance-not-listening';
+  const [dead, ...others] = entriesOf(reviewMutes(evidence, [], () => true)).filter((one) => one.code);
+  expect([dead, others]).toMatchObject([{ code, service: 'api-443', instance: expect.any(String) }, []]);
+  const gone = { ...dead, instance: 'another' };
+  const [reached] = reachedInstances(caseOf(evidence).start).map(({ service, node, id }) => ({
+    code,
+    service,
+    node,
+    instance: id,
+  }));
+  expect(faultsOf(evaluate(evidence, [gone]))).toMatchObject([{ code }]);
+  expect(reviewMutes(evidence, [{ ...dead }, gone, { ...reached }], () => true)).toEqual({
+    add: [],
+    outdated: [reached],
+    unused: [gone],
+    remaining: [],
+  });
+});

@@ -5,7 +5,7 @@ import type { Repair } from '../../../../shared/doctor/repairs/types.js';
 import type { DoctorResult } from '../../../../shared/doctor/result.js';
 import type { Finding } from '../../../../shared/doctor/types.js';
 import { RaftyardError } from '../../../../shared/errors.js';
-import { exactTimeText, msg } from '../../../../shared/text/index.js';
+import { exactTimeText, msg, suggest } from '../../../../shared/text/index.js';
 import { defined } from '../../../../shared/values/defined.js';
 import type { App } from '../../../cli/app.js';
 import { alreadyExists, writeNew } from '../../../cli/documents.js';
@@ -95,6 +95,9 @@ async function ofCluster(app: App, file: string | undefined, options: DoctorOpti
       }
     : withRepairs(diagnosis);
   const code = show(app, result, { verbose });
+  const offersMute = result.findings.some(({ severity, mutes }) => severity === 'fault' && mutes);
+  if (offersMute && target.kind !== 'document' && !app.json)
+    app.out.line(msg`Mutes need a document. To create one, import the cluster${suggest('import')}.`);
   if (report !== undefined)
     app.notify(msg`Wrote ${report}. It has names, addresses and log lines, so read it before you share it.`);
   return code;
