@@ -388,3 +388,23 @@ it('does not take another name server for an agent that has port 53 on one addre
     ),
   ).toEqual([true, false]);
 });
+
+it('takes a forwarder for the names of one datacenter as a risk, unless an application uses another name', () => {
+  const evidence = evidenceOf('not-routed');
+  const route = { domain: 'dc1.consul', address: '127.0.0.1', port: 8600 };
+  const hosts = evidence.paths.hosts.map(({ name, setup }) => ({
+    name,
+    setup: mapReading(setup, (host) => ({
+      ...host,
+      forwarders: host.forwarders.map((one) => ({ ...one, routes: [...one.routes, route] })),
+    })),
+  }));
+  const severities = (['configured', 'named'] as const).map((dns) => {
+    const trips = evidence.paths.trips.map((trip) =>
+      trip.dns && trip.dns !== 'nearby' ? { ...trip, dns } : trip,
+    );
+    const { findings } = evaluate({ ...evidence, paths: { ...evidence.paths, hosts, trips } });
+    return findings.find(({ code }) => code === 'dns-not-routed')?.severity;
+  });
+  expect(severities).toEqual(['risk', 'fault']);
+});

@@ -23,7 +23,7 @@ export const PATH_FAULTS = {
     msg`DNS queries do not reach their server`,
     msg`Allow the port for UDP and TCP in the host’s firewall, also from Docker’s networks. Check that the server accepts queries from that interface.`,
   ),
-  'dns-not-routed': entry(
+  'dns-not-routed': faultOrRisk(
     msg`A forwarder does not send Consul’s domain to an agent`,
     msg`Forward Consul’s domain to the address and port on which the agent serves DNS.`,
   ),

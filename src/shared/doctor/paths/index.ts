@@ -98,9 +98,17 @@ function messageOf({ trip, service }: Walked, { kind, state, message }: PathHop)
 const MAY_BE_INTENDED: readonly PathHop['code'][] = ['dns-bypassed', 'instance-blocked'];
 
 /** Returns whether a path may be closed on purpose, because no application is known to need it. */
-function mayBeClosed(c: Case, { trip, service, hasIgnoredLine }: Walked, { code }: PathHop): boolean {
+function mayBeClosed(c: Case, { trip, service, hasIgnoredLine }: Walked, { code, host }: PathHop): boolean {
   if (trip.dns === 'named') return false;
   if (code === 'dns-bypassed') return !hasIgnoredLine;
+  // A forwarder may be meant only for the names that have their datacenter.
+  if (code === 'dns-not-routed') {
+    const { setup } = c.evidence.paths?.hosts.find(({ name }) => name === host) ?? {};
+    return ((setup && visibleIn(setup)?.forwarders) ?? []).some(
+      ({ isRunning, routes }) =>
+        isRunning && routes.some(({ domain }) => domain.startsWith(`${trip.datacenter}.`)),
+    );
+  }
   if (code === 'dns-alias-unresolved')
     return c.causes.some((one) => one.code === 'recursors-missing' && one.service === service);
   // ACLs that hide only some services were written to do so.
