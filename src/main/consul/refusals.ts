@@ -162,3 +162,6 @@ export const consulSays =
   (words: RegExp) =>
   (error: unknown): boolean =>
     error instanceof RaftyardError && words.test(error.message);
+
+/** Returns whether a request without a token failed because Consul does not know the agent's default token. */
+export const saysTokenIsUnknown = consulSays(/ACL not found/i);

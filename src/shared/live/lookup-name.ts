@@ -82,6 +82,10 @@ export function parseLookup(text: string, domain = 'consul'): ParsedName {
   }
 }
 
+/** Returns whether a name ends in the cluster's domain, as only DNS needs it to. */
+export const hasDomain = (name: string, domain: string): boolean =>
+  name.trim().replace(/\.$/, '').toLowerCase().endsWith(`.${domain.toLowerCase()}`);
+
 const IN_URL = /^[a-z][a-z\d+.:-]*:\/\/(?:[^/?#]*@)?([^/?#:]+)(?::(\d*))?(?:[/?#].*)?$/i;
 const BEFORE_PORT = /^([^/?#:]+):(\d+)(?:[/?#].*)?$/;
 

@@ -1,6 +1,6 @@
 /** Messages of a lookup result, for the window and the command line. Pure. */
 
-import { english, type Message, msg, plural, suggest, type Text } from '../text/index.js';
+import { english, firstOf, type Message, msg, plural, suggest, type Text } from '../text/index.js';
 import { firstWith } from '../versions/index.js';
 import { DENIED } from './access.js';
 import { REGISTER_HOST_ADDRESS } from './confined-address.js';
@@ -69,6 +69,8 @@ export function reasonText(reason: Reason): Message {
       return msg`the answer is limited to ${reason.limit} records (a_record_limit); each query may omit others`;
     case 'dns-denied':
       return msg`the agent’s DNS token has no permission to read it (acl.tokens.dns in Consul ${firstWith('key', 'acl.tokens.dns')} and later, otherwise the default token or the anonymous token)`;
+    case 'dns-rejected':
+      return msg`Consul rejects the token that the agent uses for DNS`;
     case 'not-asked':
       return msg`DNS could not be queried`;
     case 'fault':
@@ -142,6 +144,8 @@ export function noteText(note: LookupNote): Message {
       return note.likely
         ? msg`other hosts probably cannot reach ${note.id} on ${note.node}: ${note.reason}. ${REGISTER_HOST_ADDRESS}`
         : msg`other hosts cannot reach ${note.id} on ${note.node}: ${note.reason}. ${REGISTER_HOST_ADDRESS}`;
+    case 'shared-endpoint':
+      return msg`${note.ids.length} healthy instances share ${note.endpoint}, so they may be a single process: ${firstOf(note.ids)}`;
     case 'udp-limit':
       return msg`a UDP query without EDNS gets at most ${note.limit} of these ${note.records} records (udp_answer_limit); each query may get others`;
     case 'record-limit':

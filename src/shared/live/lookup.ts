@@ -1,6 +1,7 @@
 /** Explains which instances a lookup returns and why others are missing, by comparing Consul's rules with its actual answers. Pure. */
+import { groupBy } from '../group-by.js';
 import type { Text } from '../text/message.js';
-import { canonicalAddress } from '../values/index.js';
+import { canonicalAddress, endpoint, isLoopback } from '../values/index.js';
 import type { LookupQuestion } from './lookup-name.js';
 import type { TracedPath } from './lookup-path.js';
 import { isMaintenanceCheck, maintenanceOf } from './maintenance.js';
@@ -74,6 +75,8 @@ export type Reason =
   | { readonly code: 'cut'; readonly limit: number }
   /** The token used for DNS queries may not read it. */
   | { readonly code: 'dns-denied' }
+  /** Consul does not know that token. */
+  | { readonly code: 'dns-rejected' }
   | { readonly code: 'not-asked' }
   /** A known fault of the queried Consul version. */
   | { readonly code: 'fault'; readonly version: string; readonly fault: Text }
@@ -116,6 +119,8 @@ export type LookupNote =
       readonly reason: Text;
       readonly likely: boolean;
     }
+  /** Healthy instances have the same address and port, so they are probably one process. */
+  | { readonly code: 'shared-endpoint'; readonly endpoint: string; readonly ids: readonly string[] }
   | { readonly code: 'udp-limit'; readonly limit: number; readonly records: number }
   | { readonly code: 'record-limit'; readonly limit: number }
   /** The service's name has a dot, or another character that resolvers do not accept. */
@@ -144,11 +149,26 @@ export type LookupNote =
 /** The outcome of waiting for healthy instances. */
 export interface HealthWait {
   readonly minHealthy: number;
-  /** The number of instances whose checks all passed at the last read; null if that read failed, or ACLs may have hidden some. */
+  /**
+   * The number of instances whose checks all passed at the last read, without those that a name which needs DNS lacks there; null if that
+   * read failed, or ACLs may have hidden some.
+   */
   readonly healthy: number | null;
   /** False if the time ran out. */
   readonly reached: boolean;
   readonly waitedMs: number;
+}
+
+/** Why DNS does not give applications the healthy instances of a name, or may not. */
+export interface DnsVerdict {
+  /** `warning`: DNS still gives some of them, or nothing shows that applications use it. */
+  readonly state: 'failed' | 'warning' | 'unknown';
+  /** `hidden`: by ACLs. `outdated`: the server that answers lacks them. `unanswered`: for no known reason. `unread`: a request failed. */
+  readonly cause: 'token-rejected' | 'hidden' | 'outdated' | 'unanswered' | 'unread';
+  /** The number of passing instances that DNS may see. Present only if `--min-healthy` counts these instead of all. */
+  readonly visible?: number;
+  readonly message: Text;
+  readonly hints: readonly Text[];
 }
 
 /** Result of a lookup. */
@@ -167,6 +187,8 @@ export interface LookupResult {
     /** Why the DNS query failed. */
     readonly problem?: Text;
     readonly path: readonly Hop[];
+    /** Absent if DNS gives all healthy instances or is off, and with `--from`. */
+    readonly verdict?: DnsVerdict;
   };
   readonly http: {
     /** Including the query string. */
@@ -263,11 +285,13 @@ function otherTag({ tags }: RegisteredInstance, tag: string | null): Reason[] {
 }
 
 /** What ACLs let DNS read. */
-interface DnsAccess {
+export interface DnsAccess {
   /** The instances that a request without a token sees, by {@link instanceKey}; null if it failed. */
   readonly tokenless: ReadonlySet<string> | null;
   /** The agent may have `acl.tokens.dns`, which DNS then uses instead. */
   readonly dnsToken: boolean;
+  /** That request failed because Consul does not know the agent's default token. */
+  readonly rejected?: boolean;
 }
 
 export interface Evidence {
@@ -308,6 +332,7 @@ export function explain(
 ): ExplainedInstance[] {
   const named = namedBy(replies);
   const answered = replies.some(({ answers }) => answers.length > 0);
+  const fails = replies.every(({ status }) => status === 'SERVFAIL');
   return instances.map((instance) => {
     const { node, id, address, port, ports, tags } = instance;
     const byAddress = named.addresses.has(canonicalAddress(address));
@@ -324,8 +349,9 @@ export function explain(
       if (replies.length === 0) return { code: 'not-asked' };
       if (settings.recordLimit > 0 && answered) return { code: 'cut', limit: settings.recordLimit };
       // If neither interface answers, the servers are the cause.
-      if (passing === null && replies.every(({ status }) => status === 'SERVFAIL'))
-        return { code: 'not-asked' };
+      if (passing === null && fails && !acl?.rejected) return { code: 'not-asked' };
+      if (fails && (acl?.rejected || (acl?.dnsToken && acl.tokenless !== null)))
+        return { code: 'dns-rejected' };
       if (acl !== null && isDenied(instance, acl, answered)) return { code: 'dns-denied' };
       return fault === null ? { code: 'changed' } : { code: 'fault', ...fault };
     };
@@ -357,6 +383,26 @@ export function dnsAclNotes(
   const seen = missing('dns-denied').length > 0;
   const expected = missing('not-asked').some((one) => tokenless?.has(instanceKey(one)) === false);
   return seen || expected ? [{ code: 'dns-limited', certain: seen || !dnsToken, hint }] : [];
+}
+
+const MAX_SHARED = 3;
+
+/** Returns notes on the healthy instances that share an address and a port. */
+export function sharedEndpointNotes(instances: readonly ExplainedInstance[]): LookupNote[] {
+  const groups = groupBy(
+    instances.filter(({ inHttp, port }) => inHttp === true && port > 0),
+    // Each host has its own loopback.
+    ({ node, address, port }) =>
+      JSON.stringify([isLoopback(address) && node, canonicalAddress(address), port]),
+  );
+  return [...groups.values()]
+    .filter((group) => group.length > 1)
+    .slice(0, MAX_SHARED)
+    .map((group) => ({
+      code: 'shared-endpoint',
+      endpoint: endpoint(group[0].address, group[0].port),
+      ids: group.map(({ id }) => id),
+    }));
 }
 
 /** Returns notes on the limits that apply to DNS answers. */

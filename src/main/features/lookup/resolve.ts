@@ -1,6 +1,7 @@
 /** Resolves a name by DNS and HTTP, and explains why other instances are missing from the answers. */
 
 import { hostsNeeded } from '../../../shared/availability.js';
+import { isMuted } from '../../../shared/doctor/muted.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import {
   type DnsReply,
@@ -10,7 +11,6 @@ import {
   type Evidence,
   explain,
   type Hop,
-  instanceKey,
   isMaintenanceCheck,
   type LiveCheck,
   type LookupQuestion,
@@ -23,26 +23,29 @@ import {
   type RegisteredInstance,
   requestPath,
   SERF,
+  sharedEndpointNotes,
 } from '../../../shared/live/index.js';
-import { hostNameIn, portIn } from '../../../shared/live/lookup-name.js';
-import { gapOf, visibleIn } from '../../../shared/reading.js';
+import { judgeDns } from '../../../shared/live/lookup-dns.js';
+import { hasDomain, hostNameIn, portIn } from '../../../shared/live/lookup-name.js';
+import { visibleIn } from '../../../shared/reading.js';
 import { quote } from '../../../shared/shell/quote.js';
 import { msg, suggest, type Text } from '../../../shared/text/index.js';
 import type { Connection } from '../../../shared/topology/connection.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { endpoint } from '../../../shared/values/index.js';
-import { faultsOf, has } from '../../../shared/versions/index.js';
-import { apiEndpoint, Unreadable } from '../../consul/client.js';
+import { faultsOf } from '../../../shared/versions/index.js';
+import { apiEndpoint, type Self, Unreadable } from '../../consul/client.js';
 import { askDns } from '../../consul/dns.js';
 import { attempt } from '../../consul/reading.js';
-import { type Agent, type ClusterAccess, openCluster } from '../../engine/access/index.js';
-import { type AgentSelector, leaderName, otherDatacenter } from '../../engine/access/ssh.js';
+import { type ClusterAccess, openCluster } from '../../engine/access/index.js';
+import { type AgentSelector, leaderName } from '../../engine/access/ssh.js';
 import { toCheck } from '../../engine/agents/answers.js';
 import { expandHome } from '../../host/ssh/references.js';
 import type { HostConnection } from '../../host/types.js';
 import { stopIfAborted } from '../../lib/wait.js';
+import { readDnsSight } from './dns-sight.js';
 import { withFindings } from './findings.js';
-import { instancesOf, overHttp } from './http.js';
+import { overHttp } from './http.js';
 import { withVerdict } from './verdict.js';
 
 export interface LookupOptions extends AgentSelector {
@@ -153,21 +156,18 @@ const NO_DNS = {
   problem: msg`DNS is unavailable by address. To query it, import the cluster over SSH.`,
 } as const;
 
-/** Returns what a request without a token sees of a name. The agent does not report which of its tokens are set. */
-async function dnsAccessOf(
-  agent: Agent,
+/** Returns whether applications seem to find services through DNS, unless the document mutes that ACLs hide this one there. */
+function usesDns(
+  { dns, mute }: Topology,
+  self: Self | undefined,
   question: LookupQuestion,
   datacenter: string,
-  version: string | undefined,
-) {
-  const query = { ...otherDatacenter(agent, datacenter), stale: true };
-  const reading = await attempt(instancesOf(agent.apiWith({ anonymous: true }), question, query));
-  const seen = visibleIn(reading);
-  return {
-    gap: gapOf(reading),
-    tokenless: seen === undefined ? null : new Set(seen.map(instanceKey)),
-    dnsToken: version === undefined || has(version, 'key', 'acl.tokens.dns'),
-  };
+): boolean {
+  const service = question.kind === 'service' ? question.service : undefined;
+  return (
+    (dns !== undefined || self?.hasRecursors === true || self?.dns.port === 53) &&
+    !['dns-denied', 'dns-hidden'].some((code) => isMuted(mute, { code, datacenter, service }))
+  );
 }
 
 function dnsRemedy({ secure, keptSecurity }: Topology, dnsToken: boolean): Text {
@@ -227,12 +227,22 @@ export async function resolveName(
     const self = visibleIn(await attempt(asked.api.self()));
     const mayHaveAcls =
       self === undefined || self.unreported?.acl !== undefined || self.acl?.enabled === true;
-    const [dns, http, leader, acl] = await Promise.all([
-      login === null ? NO_DNS : overDns(login, settings, whole, question, context.signal),
-      overHttp(access, asked, question, datacenter),
+    const { signal } = context;
+    const askAgent = async (): Promise<Omit<LookupResult['dns'], 'path'>> =>
+      login === null ? NO_DNS : await overDns(login, settings, whole, question, signal);
+    const answering = overHttp(access, asked, question, datacenter);
+    const [first, http, leader, { acl, outdated }] = await Promise.all([
+      askAgent(),
+      answering,
       leaderName(topology, asked, datacenter),
-      mayHaveAcls ? dnsAccessOf(asked, question, datacenter, self?.version) : null,
+      readDnsSight(
+        { agent: asked, question, datacenter, settings, mayHaveAcls, version: self?.version, signal },
+        answering.then(({ instances }) => instances),
+      ),
     ]);
+    // The query may have come before the instance did.
+    const isEmpty = first.replies.length > 0 && first.replies.every(({ answers }) => answers.length === 0);
+    const dns = isEmpty && http.answers.length > 0 ? await askAgent() : first;
     stopIfAborted(context);
     const path = (stale: boolean): Hop[] =>
       requestPath({ asked: { node: askedNode, role, datacenter: own }, datacenter, leader, stale });
@@ -249,15 +259,28 @@ export async function resolveName(
       fault: dnsFault(self?.version),
     });
     const aclNotes = acl === null ? [] : dnsAclNotes(instances, acl, dnsRemedy(topology, acl.dnsToken));
-    if (acl?.gap !== undefined && instances.some(({ inDns }) => !inDns))
+    if (acl?.gap !== undefined && !acl.rejected && instances.some(({ inDns }) => !inDns))
       aclNotes.push({ code: 'unread', of: 'dns-access', reason: acl.gap.reason });
+    const node = askedNode || host;
+    const needsDns = hasDomain(name, settings.domain) || usesDns(topology, self, question, datacenter);
+    const verdict = judgeDns({
+      name: whole,
+      node,
+      question,
+      settings,
+      dns,
+      instances,
+      acl,
+      outdated,
+      needsDns,
+    });
     const result: LookupResult = {
       name: whole,
       question,
       datacenter,
       asked: { node: askedNode, host, datacenter: own },
       settings,
-      dns: { path: path(settings.allowStale), ...dns },
+      dns: { path: path(settings.allowStale), ...dns, ...(verdict && { verdict }) },
       http: {
         url,
         answers: http.answers,
@@ -269,7 +292,12 @@ export async function resolveName(
           ? lookupCommands(whole, question, settings, url, mayHaveAcls)
           : [curlCommand(connection, url)],
       instances: login === null ? instances.map((one) => ({ ...one, whyNotDns: [] })) : instances,
-      notes: [...http.notes, ...aclNotes, ...limitNotes(settings, dns.replies)],
+      notes: [
+        ...http.notes,
+        ...aclNotes,
+        ...sharedEndpointNotes(instances),
+        ...limitNotes(settings, dns.replies),
+      ],
       at: new Date().toISOString(),
     };
     return judges ? await withVerdict(access, result, registered) : result;

@@ -99,7 +99,8 @@ export async function withVerdict(
     crashed.filter((one) => one.service.toLowerCase() === service.toLowerCase()),
   );
   const verdict = judgeService({ datacenter, service }, instances, access.topology.mute, tag?.toLowerCase());
-  if (verdict === undefined) return noted;
+  // It would say that the name answers.
+  if (verdict === undefined || (verdict.inDns > 0 && result.dns.verdict?.state === 'failed')) return noted;
   const several = access.topology.datacenters.length > 1 || datacenter !== result.asked.datacenter;
   const text = verdictText(verdict, several);
   const mutes = mutesFor(verdict, several);

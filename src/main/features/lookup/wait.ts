@@ -30,15 +30,19 @@ const TRANSIENT: ReadonlySet<ErrorCode> = new Set([
   'docker-failed',
 ]);
 
-/** Returns the number of instances in the leader's answer; null if there is no answer, or if it is too short and ACLs may hide some. */
-function healthyIn({ http, notes }: LookupResult, minHealthy: number): number | null {
+/**
+ * Returns the number of instances in the leader's answer, or of those that DNS may see if the name needs it; null if there is no answer, or
+ * if it is too short and ACLs may hide some. DNS records are not counted, because an answer is capped.
+ */
+function healthyIn({ dns, http, notes }: LookupResult, minHealthy: number): number | null {
+  if (dns.verdict?.state === 'failed') return 0;
   if (http.problem !== undefined) return null;
-  const isLimited = notes.some(({ code }) => code === 'access-limited');
-  return isLimited && http.answers.length < minHealthy ? null : http.answers.length;
+  const count = dns.verdict?.visible ?? http.answers.length;
+  return notes.some(({ code }) => code === 'access-limited') && count < minHealthy ? null : count;
 }
 
 /**
- * Looks up a name until its HTTP answer has enough instances, or the time runs out. Failed reads are repeated.
+ * Looks up a name until it has enough instances, or the time runs out. Failed reads are repeated.
  * @returns the last lookup
  * @throws RaftyardError timeout if the last lookup failed altogether; usage, cancelled, and errors of logging in
  */
@@ -71,7 +75,7 @@ export async function waitForHealthy(
     }
   };
   const isReached = (found: Reading<LookupResult>): boolean =>
-    found.state === 'complete' && found.value.http.answers.length >= minHealthy;
+    found.state === 'complete' && (healthyIn(found.value, minHealthy) ?? 0) >= minHealthy;
   const last = await pollUntil(
     { everyMs: EVERY_MS, withinMs: timeoutMs, signal: context.signal },
     read,

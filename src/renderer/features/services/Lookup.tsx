@@ -14,7 +14,7 @@ import {
   reasonsOf,
 } from '../../../shared/live/index.js';
 import { instanceLabel } from '../../../shared/live/instance-label.js';
-import { english, msg } from '../../../shared/text/index.js';
+import { english, msg, type Text } from '../../../shared/text/index.js';
 import { copyText } from '../../commands/notify.js';
 import { useSay, useTime } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
@@ -119,21 +119,17 @@ export function LookupPanel({ liveState }: { readonly liveState: LiveState }) {
 function Answer({ result }: { readonly result: LookupResult }) {
   const say = useSay();
   const time = useTime();
-  const sentence = useSentence();
-  const { name, at, path, notes, verdict } = result;
+  const { name, at, path, notes, verdict, dns } = result;
   return (
     <div className={styles.answer} data-testid="lookup-answer">
       <h2>
         <span className="mono">{name}</span> <span className="muted">{say(msg`at ${time(at)}`)}</span>
       </h2>
       {verdict && (
-        <p className={styles.note} data-testid="lookup-verdict">
-          <strong className={verdict.state === 'down' && !verdict.muted ? 'bad' : undefined}>
-            {sentence(verdict.message)}
-          </strong>
-          <br />
-          {withCode(verdict.hints.map((hint) => sentence(hint)).join(' '))}
-        </p>
+        <Verdict {...verdict} fails={verdict.state === 'down' && !verdict.muted} id="lookup-verdict" />
+      )}
+      {dns.verdict && (
+        <Verdict {...dns.verdict} fails={dns.verdict.state === 'failed'} id="lookup-dns-verdict" />
       )}
       {path !== undefined && <PathPicture path={path} />}
       {notes.map((note) => (
@@ -152,6 +148,24 @@ function Answer({ result }: { readonly result: LookupResult }) {
         </Fold>
       )}
     </div>
+  );
+}
+
+interface VerdictProps {
+  readonly message: Text;
+  readonly hints: readonly Text[];
+  readonly fails: boolean;
+  readonly id: string;
+}
+
+function Verdict({ message, hints, fails, id }: VerdictProps) {
+  const sentence = useSentence();
+  return (
+    <p className={styles.note} data-testid={id}>
+      <strong className={fails ? 'bad' : undefined}>{sentence(message)}</strong>
+      <br />
+      {withCode(hints.map((hint) => sentence(hint)).join(' '))}
+    </p>
   );
 }
 

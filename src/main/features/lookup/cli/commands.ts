@@ -48,7 +48,7 @@ function originOf({ from, minHealthy }: LookupCommandOptions): PathOrigin | unde
 /**
  * `raftyard lookup FILE NAME`: shows which instances a name resolves to, and why others are left out. Exit code 1 if there are none, or
  * with `--min-healthy`, if there are too few or their number is unknown when the time runs out. With `--from`, also if a hop is broken
- * or could not be tried.
+ * or could not be tried. Otherwise, also if the name needs DNS and is known to fail there.
  */
 export async function lookup(
   app: App,
@@ -78,6 +78,7 @@ export async function lookup(
       app.out.line(line);
   // A container that keeps restarting is in DNS between its crashes.
   if (verdict?.state === 'down' && !verdict.muted) return EXIT.failed;
+  if (dns.verdict?.state === 'failed') return EXIT.failed;
   if (path !== undefined) return path.state === 'ok' ? EXIT.good : EXIT.failed;
   const answered = dns.replies.some(({ answers }) => answers.length > 0) || http.answers.length > 0;
   return (wait?.reached ?? answered) ? EXIT.good : EXIT.failed;

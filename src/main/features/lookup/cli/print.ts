@@ -43,10 +43,15 @@ function instanceLines(instance: Rendered<ExplainedInstance>, hasDns: boolean, s
 const noteLines = ({ notes }: LookupResult, { say }: Style): string[] =>
   notes.map((note) => say(msg`note: ${noteText(note)}`));
 
-function verdictLines({ verdict }: LookupResult, style: Style): string[] {
-  if (verdict === undefined) return [];
-  const color = verdict.state === 'down' && !verdict.muted ? 'red' : 'yellow';
-  return [style(color, style.say(verdict.message)), ...verdict.hints.map((hint) => `  ${style.say(hint)}`)];
+function verdictLines({ verdict, dns }: LookupResult, style: Style): string[] {
+  const isDown = verdict?.state === 'down' && !verdict.muted;
+  return [
+    ...(verdict ? [{ ...verdict, fails: isDown }] : []),
+    ...(dns.verdict ? [{ ...dns.verdict, fails: dns.verdict.state === 'failed' }] : []),
+  ].flatMap(({ message, hints, fails }) => [
+    style(fails ? 'red' : 'yellow', style.say(message)),
+    ...hints.map((hint) => `  ${style.say(hint)}`),
+  ]);
 }
 
 const HOP_MARKS = {
@@ -131,7 +136,8 @@ export function waitLines(found: LookupResult, wait: HealthWait, style: Style): 
   const counted = found.instances.filter(({ inHttp }) => inHttp === true);
   const unchecked = counted.some(({ checkCount }) => checkCount === 0);
   return [
-    style.say(msg`Healthy instances of ${name} after ${waited}: ${found.http.answers.length}.`),
+    style.say(msg`Healthy instances of ${name} after ${waited}: ${healthy ?? 0}.`),
+    ...verdictLines(found, style),
     ...style.say(counted).flatMap((one) => instanceLines(one, found.dns.unavailable !== true, style)),
     ...(unchecked
       ? [

@@ -175,5 +175,7 @@ export async function lookUpFrom(
       code !== 'container-dns-opt-in' &&
       !((resolves || from.container === undefined) && code === 'container-dns-off'),
   );
-  return await withSafeAdvice(access, { ...found, notes, path });
+  // The application may ask another agent than the one that was judged.
+  const { verdict: _verdict, ...dns } = found.dns;
+  return await withSafeAdvice(access, { ...found, dns, notes, path });
 }
