@@ -4,6 +4,7 @@ import type { z } from 'zod';
 import type { HostConnection } from '../host/types.js';
 import { type AclApi, aclMethods } from './acl.js';
 import { type AutopilotApi, autopilotMethods } from './autopilot.js';
+import { type CatalogCopyApi, catalogCopyMethods } from './catalog-copy.js';
 import { type ConnectCaApi, connectCaMethods } from './connect-ca.js';
 import { type DiscoveryApi, discoveryMethods } from './discovery.js';
 import { type InstancesApi, instanceMethods } from './instances.js';
@@ -62,6 +63,7 @@ export interface Indexed<T> {
 export interface ConsulApi
   extends AclApi,
     AutopilotApi,
+    CatalogCopyApi,
     ConnectCaApi,
     DiscoveryApi,
     InstancesApi,
@@ -86,8 +88,11 @@ export interface ConsulApi
   members(options?: { readonly wan?: boolean }): Promise<Member[]>;
   /** null if this Consul has no such endpoint (before 0.7) or, without `throwIfDenied`, denies access. */
   raftConfiguration(options?: { readonly throwIfDenied?: boolean }): Promise<RaftConfiguration | null>;
-  /** Returns autopilot's health report; null if this Consul has none (before 0.8, Raft protocol below 3) or denies access. */
-  autopilotHealth(): Promise<AutopilotHealth | null>;
+  /**
+   * Returns autopilot's health report; null if this Consul has none (before 0.8, Raft protocol below 3) or denies access. `answeredAt` is by
+   * the agent's clock.
+   */
+  autopilotHealth(): Promise<(AutopilotHealth & { readonly answeredAt?: number }) | null>;
   /**
    * Asks the leader to transfer leadership to another voter. Read the leader afterwards: a server whose transfer fails may drop the
    * connection. Returns false if this Consul has no such endpoint (before 1.15) or denies access.
@@ -177,7 +182,9 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
         return null;
       // 429 with a JSON body means 'not healthy'; with any other body it is a rate limit.
       const good = response.status === 200 || (response.status === LIMITED && /^\s*\{/.test(response.body));
-      return good ? read(autopilotAnswer, path, response) : refuse(path, response);
+      if (!good) return refuse(path, response);
+      const answeredAt = Date.parse(String(response.headers['date']));
+      return { ...read(autopilotAnswer, path, response), ...(answeredAt > 0 && { answeredAt }) };
     },
     async transferLeader() {
       const path = '/v1/operator/raft/transfer-leader';
@@ -207,6 +214,7 @@ export function consulApi(connection: HostConnection, options: ConsulApiOptions 
     wanCoordinates: () => orNull(get(wanCoordinatesAnswer, '/v1/coordinate/datacenters?stale')),
     ...kvMethods(requester, host),
     ...aclMethods(requester),
+    ...catalogCopyMethods(requester),
     ...connectCaMethods(requester),
     ...autopilotMethods(requester, host),
     ...discoveryMethods(requester, host),

@@ -12,7 +12,7 @@ const VALUES = /^\/v1\/kv\/[^?]*\?(.*&)?recurse\b/;
 const LISTINGS: readonly RegExp[] = [
   /^\/v1\/kv\/[^?]*\?(.*&)?keys\b/,
   /^\/v1\/(health|catalog|coordinate)\//,
-  /^\/v1\/(session\/list|acl\/tokens|acl\/policies)(\?|$)/,
+  /^\/v1\/(internal\/ui\/nodes|session\/list|acl\/tokens|acl\/policies)(\?|$)/,
   /^\/v1\/query\/[^/]+\/execute/,
 ];
 

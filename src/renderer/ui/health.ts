@@ -35,9 +35,12 @@ function errorHeadline({ code, problems: [first] }: ProblemRow): Message {
     case 'leader-disputed':
     case 'split-servers':
       return msg`Servers disagree about the leader`;
+    case 'servers-disagree':
+      return msg`Servers disagree about the catalog`;
     case 'not-a-voter':
       return msg`A server cannot vote`;
     case 'token-rejected':
+    case 'dns-token-rejected':
       return msg`A token is rejected`;
     case 'work-unfinished':
       return msg`A change is not finished`;

@@ -57,9 +57,11 @@ export const elsewhereProblem = (datacenter: string, servers: ServerSet['servers
   hint: msg`Put them back in the document, or review the plan that moves their data to the document’s servers${suggest('plan')}.`,
 });
 
-/** Returns whether a datacenter has several sets of servers. */
+const SPLITS: readonly string[] = ['split-servers', 'servers-disagree'];
+
+/** Returns whether a datacenter has several sets of servers, or servers with different data. */
 export const isSplit = (problems: readonly LiveProblem[]): boolean =>
-  problems.some(({ code }) => code === 'split-servers');
+  problems.some(({ code }) => SPLITS.includes(code));
 
 /** Returns whether a problem is that a server which was declared lost has returned. */
 export const needsWipe = ({ hint }: LiveProblem): boolean => actionsOf(hint ?? '').includes('wipe-returned');
@@ -104,7 +106,7 @@ export const hasLostData = (problems: readonly LiveProblem[]): boolean =>
 
 /** Returns whether a problem of `status` or a finding of `doctor` is a loss of data or a split. */
 export const isAboutData = ({ code }: { readonly code: string }): boolean =>
-  code === 'data-lost' || code === 'split-servers';
+  code === 'data-lost' || SPLITS.includes(code);
 
 /** Replaces advice that must wait for such a problem, where there must be a next step. */
 export const DATA_FIRST = msg`Restore the lost data or resolve the split first, and then check this again.`;

@@ -77,6 +77,17 @@ const agent = z.object({
   unsynced: reading(list(unsynced, 10_000)),
   /** Whether ACLs leave the agent's DNS answers empty. */
   dnsDenied: reading(flag),
+  /** The agent's token for requests without one, or for DNS, if Consul rejects it. */
+  rejectedToken: reading(z.enum(['default', 'dns']).nullable()).exactOptional(),
+});
+
+/** A server's copy of the catalog, compared with the leader's. */
+const comparison = z.object({
+  datacenter: name,
+  /** Empty if the server is whichever one answers through a client or a load balancer. */
+  node: name,
+  /** The services, or nodes with checks, that keep differing. `behind`: the server has yet to apply a part of the leader's log. */
+  differing: reading(z.object({ names, behind: z.literal(true).exactOptional() })),
 });
 
 const disk = z.object({
@@ -292,6 +303,7 @@ export const survey = z.object({
     }),
     100,
   ),
+  comparisons: list(comparison, MAX_NODES).exactOptional(),
   /** Raftyard's own tokens that Consul rejects, by Raftyard's names for them; those of agents with their nodes. */
   rejectedTokens: reading(
     list(
@@ -317,6 +329,7 @@ export const survey = z.object({
 
 export type UnsyncedCheck = z.output<typeof unsynced>;
 export type AgentSurvey = z.output<typeof agent>;
+export type CatalogComparison = z.output<typeof comparison>;
 export type Disk = z.output<typeof disk>;
 export type HostHealth = z.output<typeof health>;
 export type RenewedCertificate = z.output<typeof renewed>;

@@ -1,6 +1,6 @@
 /** Queries each agent as an application on its host would. */
 import { groupBy } from '../../../shared/group-by.js';
-import { AGENT_DOWN, lastKnown, NO_LOGIN, PENDING } from '../../../shared/live/evidence.js';
+import { AGENT_DOWN, lastKnown, PENDING } from '../../../shared/live/evidence.js';
 import { type ObservedCheck, SERF } from '../../../shared/live/index.js';
 import { leaderIn } from '../../../shared/live/merge.js';
 import { checksOf } from '../../../shared/live/sight.js';
@@ -8,13 +8,12 @@ import type { AgentSurvey, UnsyncedCheck } from '../../../shared/live/survey.js'
 import { oncePer } from '../../../shared/memo.js';
 import { complete, gapOf, partial, type Reading, unavailable, visibleIn } from '../../../shared/reading.js';
 import { msg } from '../../../shared/text/index.js';
-import { has } from '../../../shared/versions/index.js';
 import type { ConsulApi } from '../../consul/client.js';
 import { isTrialId } from '../../consul/trial.js';
 import { pause } from '../../lib/wait.js';
-import { hasNoAcls } from '../access/connected-agent.js';
 import { toCheck } from '../agents/answers.js';
 import { FORWARDED, twice, withoutLeader } from './datacenter.js';
+import { readDnsAccess } from './dns-access.js';
 import type { Source } from './observer.js';
 import { aliveIn, type Round } from './round.js';
 
@@ -70,30 +69,6 @@ async function unsyncedChecks(
   return complete(differing);
 }
 
-/** A DNS query carries no token, so it sees what such an HTTP request sees, unless the agent has a DNS token. */
-async function dnsDenied({ observer, signal, selfOf }: Round, source: Source): Promise<Reading<boolean>> {
-  const self = await selfOf(source);
-  if (hasNoAcls(visibleIn(self)) || visibleIn(self)?.dns.port === -1) return complete(false);
-  const seesNothing = async (api: ConsulApi): Promise<boolean> =>
-    (await api.serviceInstances('consul')).length === 0 &&
-    ((await api.nodeAddresses()).length === 0 ||
-      Object.keys((await api.catalogServices()).value).length === 0);
-  const read = await observer.read(source, signal, seesNothing, { ...FORWARDED, anonymous: true });
-  if (read.state === 'unavailable') return read;
-  if (!visibleIn(read)) return complete(false);
-  if (self.state !== 'complete') return unavailable(self.gap);
-  const { dns, version } = self.value;
-  if (observer.access.hosts === null)
-    return has(version, 'key', 'acl.tokens.dns') ? NO_LOGIN : complete(true);
-  const { askDns } = await import('../../consul/dns.js');
-  return await observer.on(
-    source.link.host.name,
-    signal,
-    async (connection, own) =>
-      (await askDns(connection, dns, `consul.service.${dns.domain}`, 'SRV', own)).status === 'NXDOMAIN',
-  );
-}
-
 /** Returns why an agent's answers say nothing of their own: another problem already explains them. */
 function excuse({ observer }: Round, { datacenter, node, link }: Source): Reading<never> | undefined {
   const seen = observer.datacenter(datacenter);
@@ -120,7 +95,7 @@ async function surveyAgent(
   const [leader, own, dns] = await Promise.all([
     isClient ? twice(() => observer.read(source, signal, (api) => api.leader(), FORWARDED)) : undefined,
     outside ?? observer.read(source, signal, ownChecks),
-    outside ?? dnsDenied(round, source),
+    outside ? { dnsDenied: outside, rejectedToken: outside } : readDnsAccess(round, source),
     round.ready,
   ]);
   // Its checks name an agent that the token may not read.
@@ -153,7 +128,8 @@ async function surveyAgent(
             reason: msg`the agent at this address cannot be identified`,
           })
         : unsynced,
-    dnsDenied: excused ?? dns,
+    dnsDenied: excused ?? dns.dnsDenied,
+    rejectedToken: excused ?? dns.rejectedToken,
   };
 }
 

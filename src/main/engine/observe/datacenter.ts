@@ -22,9 +22,9 @@ import {
 import { msg } from '../../../shared/text/index.js';
 import { addressOf, sameAddress } from '../../../shared/values/index.js';
 import type { Self } from '../../consul/client.js';
-import { readAutopilotReport } from '../../probes/raft.js';
 import { hasNoAcls, permissionsOf } from '../access/connected-agent.js';
 import { readServices, toCheck } from '../agents/answers.js';
+import { memoryOf, unhealthyServers } from './autopilot.js';
 import type { Observer, Source } from './observer.js';
 import { askLeader, noteLeader, noteSelf, RAFT_DENIED, readMembership } from './servers.js';
 
@@ -136,13 +136,13 @@ export async function readAutopilot(
 ): Promise<DatacenterEvidence['autopilot']> {
   if (leaderIn(observer.view(source)) === '') return withoutLeader(source.datacenter);
   if (lacks(observer.datacenter(source.datacenter), 'operator:read')) return unavailable(RAFT_DENIED);
-  const read = await observer.read(source, signal, readAutopilotReport);
+  const read = await observer.read(source, signal, (api) => api.autopilotHealth());
   const health = visibleIn(read);
   if (!health)
     return unavailable(
       failureOf(read) ?? { cause: 'denied', reason: msg`denied by ACLs, or not reported by this Consul` },
     );
-  return complete(health.flatMap(({ name, address, healthy }) => (healthy ? [] : { name, address })));
+  return complete(unhealthyServers(health, memoryOf(observer.access, source.datacenter)));
 }
 
 /** Reads whether a datacenter sees the others in WAN gossip, and can query them. */

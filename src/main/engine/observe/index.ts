@@ -9,6 +9,7 @@ import { savedElsewhere } from '../../store/snapshots/saved-elsewhere.js';
 import { snapshotsToRestore } from '../../store/snapshots/to-restore.js';
 import type { ClusterAccess } from '../access/index.js';
 import { surveyAgents } from './agents.js';
+import { compareServers } from './agreement.js';
 import { containerReaders } from './containers.js';
 import { fromLed, readDatacenter } from './datacenter.js';
 import { discover } from './discover.js';
@@ -40,19 +41,22 @@ async function readNodeIds(
 /** @throws RaftyardError cancelled */
 export async function readSurvey(round: Round): Promise<Survey> {
   const { access, evidence, options } = round.observer;
-  const [onHosts, agents, snapshots, ...nodeIds] = await Promise.all([
+  const direct = evidence.datacenters.flatMap(({ name, forwarded }) => (forwarded ? [] : name));
+  const [onHosts, agents, snapshots, comparisons, ...nodeIds] = await Promise.all([
     access.hosts === null || options.skipsHosts
       ? { hosts: [], rejectedTokens: complete([]), serverSets: complete([]) }
       : import('./hosts.js').then(({ surveyHosts }) => surveyHosts(round)),
     surveyAgents(round),
     readSnapshots(access.topology.id),
-    ...evidence.datacenters.flatMap(({ name, forwarded }) => (forwarded ? [] : readNodeIds(round, name))),
+    Promise.all(options.skipsLabeled ? [] : direct.map((name) => compareServers(round, name))),
+    ...direct.map((name) => readNodeIds(round, name)),
   ]);
   const now = Date.now();
   return {
     ...onHosts,
     agents,
     nodeIds,
+    comparisons: comparisons.flat(),
     snapshots: mapReading(snapshots, (all) =>
       [
         ...ownSnapshots(all).map(({ datacenter, takenAt, reason }) => ({

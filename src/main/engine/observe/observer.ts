@@ -48,7 +48,7 @@ export interface ObserverOptions {
   readonly onRequest?: ((host: string) => void) | undefined;
   /** The limit of a request that has none of its own. */
   readonly timeoutMs?: number;
-  /** Leaves out the applications' labeled containers and names, for which no change waits. */
+  /** Leaves out the applications' labeled containers and names, and the comparison of the servers, for which no change waits. */
   readonly skipsLabeled?: true;
   /** Leaves out what only a visit to each host shows, which is most of a reading's cost. */
   readonly skipsHosts?: boolean;

@@ -232,6 +232,10 @@ export const RAFT_CODES = {
     msg`Back up each side, and decide which to keep. Only one server may have bootstrap, or bootstrap_expect = 1.`,
     'are both in bootstrap mode. Only one node should be in bootstrap mode',
   ),
+  'servers-disagree': entry(
+    msg`A server has another catalog than the leader`,
+    msg`Save a snapshot of each, and restore the one that you want all servers to have.`,
+  ),
   returned: entry(msg`A former server still runs`, msg`Stop it, and remove its data.`),
   'bootstrap-missing': entry(
     msg`No server may start the first election`,

@@ -27,6 +27,11 @@ export const SERVICE_CODES = {
     msg`Create a token with the node’s identity, and set it with consul acl set-agent-token agent.`,
     'ACL not found',
   ),
+  'dns-token-rejected': entry(
+    msg`Consul does not know an agent’s default or DNS token`,
+    msg`Create a token that may read nodes and services, and set it with consul acl set-agent-token.`,
+    'SERVFAIL',
+  ),
   'token-revived': entry(
     msg`A revoked token is valid again`,
     msg`Delete the token, and replace the secrets that it could read.`,

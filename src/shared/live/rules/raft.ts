@@ -144,4 +144,26 @@ export const RAFT_RULES = [
         ),
     ],
   }),
+  rule({
+    subject: msg`autopilot`,
+    codes: ['not-joined'],
+    over: eachDatacenter,
+    needs: ({ seen, current }) => ({ unhealthy: current(seen.autopilot) }),
+    check: ({ unhealthy }, { live, place }) =>
+      unhealthy.map(
+        ({ name: node, cutOff }) =>
+          cutOff &&
+          // The rules on members judge a server that has failed, or that was asked itself.
+          live.nodes.some(
+            ({ name, status, voter, reachable }) =>
+              name === node && status === 'alive' && voter && reachable === null,
+          ) &&
+          problem(
+            'not-joined',
+            { ...place, node },
+            msg`${node} is a voter, but has had no contact with the leader for at least two minutes`,
+            msg`Its answers are outdated, or fail. Check its log, its certificate, and port 8300/tcp between the servers.`,
+          ),
+      ),
+  }),
 ];

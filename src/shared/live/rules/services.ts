@@ -1,10 +1,11 @@
 /** Rules on what applications see: services, their health, and the agents that they query. */
 import { groupBy } from '../../group-by.js';
-import type { Reading } from '../../reading.js';
-import { because, type Message, msg, suggest } from '../../text/index.js';
+import { complete, gapOf, partial, type Reading, visibleIn } from '../../reading.js';
+import { because, firstOf, type Message, msg, suggest } from '../../text/index.js';
 import { responseHint } from '../check-response.js';
 import { type Evidence, isPending, PENDING } from '../evidence.js';
 import { SERF } from '../lookup.js';
+import { replaceToken } from '../lookup-dns.js';
 import { isMaintenanceCheck, maintenanceOf } from '../maintenance.js';
 import { isAccepted } from '../names/index.js';
 import type { ObservedCheck } from '../observations.js';
@@ -63,6 +64,19 @@ const deniedByAll = (agents: readonly Reading<boolean>[]): Reading<boolean> =>
   agents.find((one) => one.state !== 'complete' && one.gap.cause !== 'sampled') ??
   agents.find(({ state }) => state === 'complete') ??
   PENDING;
+
+/** Returns the agents of a datacenter whose default or DNS token Consul rejects. */
+function rejectedTokens({ survey }: Evidence, datacenter: string) {
+  const read = survey.agents.flatMap(({ node, rejectedToken, ...one }) =>
+    one.datacenter === datacenter && rejectedToken ? { node, rejectedToken } : [],
+  );
+  const rejected = read.flatMap(({ node, rejectedToken }) => {
+    const kind = visibleIn(rejectedToken);
+    return kind ? { node, kind } : [];
+  });
+  const [gap] = read.flatMap(({ rejectedToken }) => gapOf(rejectedToken) ?? []);
+  return gap === undefined ? complete(rejected, 0) : partial(rejected, gap, 0);
+}
 
 export const SERVICE_RULES = [
   rule({
@@ -180,6 +194,28 @@ export const SERVICE_RULES = [
         ...(evidence.needsDns && { severity: 'error' as const }),
       },
     ],
+  }),
+  rule({
+    subject: msg`DNS access`,
+    codes: ['dns-token-rejected'],
+    over: eachDatacenter,
+    needs: ({ live }, { evidence }) => ({ rejected: rejectedTokens(evidence, live.name) }),
+    acceptsPartial: true,
+    check: ({ rejected }, { place }) =>
+      [...groupBy(rejected, ({ kind }) => kind)].map(([kind, agents]) => {
+        const nodes = agents.map(({ node }) => node);
+        return {
+          ...problem(
+            'dns-token-rejected',
+            place,
+            kind === 'dns'
+              ? msg`DNS queries fail on ${firstOf(nodes)}: Consul seems to reject the agent’s DNS token`
+              : msg`Consul rejects the default token of ${firstOf(nodes)}, so DNS queries and HTTP requests fail there unless they have another token`,
+            replaceToken(kind),
+          ),
+          nodes,
+        };
+      }),
   }),
   rule({
     subject: msg`DNS for containers`,
