@@ -24,7 +24,7 @@ import { addressOf, sameAddress } from '../../../shared/values/index.js';
 import type { Self } from '../../consul/client.js';
 import { hasNoAcls, permissionsOf } from '../access/connected-agent.js';
 import { readServices, toCheck } from '../agents/answers.js';
-import { memoryOf, unhealthyServers } from './autopilot.js';
+import { readUnhealthy } from './autopilot.js';
 import type { Observer, Source } from './observer.js';
 import { askLeader, noteLeader, noteSelf, RAFT_DENIED, readMembership } from './servers.js';
 
@@ -142,7 +142,7 @@ export async function readAutopilot(
     return unavailable(
       failureOf(read) ?? { cause: 'denied', reason: msg`denied by ACLs, or not reported by this Consul` },
     );
-  return complete(unhealthyServers(health, memoryOf(observer.access, source.datacenter)));
+  return complete(await readUnhealthy(observer, source, health, signal));
 }
 
 /** Reads whether a datacenter sees the others in WAN gossip, and can query them. */

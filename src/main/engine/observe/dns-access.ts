@@ -43,8 +43,10 @@ async function readOnce({ observer, signal, selfOf }: Round, source: Source): Pr
   const open = { dnsDenied: complete(false), rejectedToken: complete(null) };
   if (hasNoAcls(own)) return open;
   const read = await observer.read(source, signal, tokenlessSight, { ...FORWARDED, anonymous: true });
-  if (read.state === 'unavailable')
-    return { dnsDenied: own?.dns.port === -1 ? open.dnsDenied : read, rejectedToken: read };
+  if (read.state === 'unavailable') {
+    const unread = unavailable(read.gap);
+    return { dnsDenied: own?.dns.port === -1 ? open.dnsDenied : unread, rejectedToken: unread };
+  }
   const sight = visibleIn(read);
   if (sight === 'rejected')
     // An agent that knows no token at all has another problem.

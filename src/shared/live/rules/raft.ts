@@ -134,15 +134,18 @@ export const RAFT_RULES = [
     codes: ['autopilot-unhealthy', 'quorum-at-risk'],
     over: eachDatacenter,
     needs: ({ seen, current }) => ({ unhealthy: current(seen.autopilot) }),
-    check: ({ unhealthy }, { place }) => [
-      unhealthy.length > 0 &&
-        problem(
-          'autopilot-unhealthy',
-          place,
-          msg`autopilot reports ${place.datacenter} as unhealthy: ${unhealthy.map(({ name }) => name)}`,
-          msg`A server that lags behind the leader can give outdated answers, so DNS may still list instances that have stopped.`,
-        ),
-    ],
+    check: ({ unhealthy }, { place }) => {
+      const names = unhealthy.flatMap(({ name, lasts, cutOff }) => (cutOff && !lasts ? [] : name));
+      return [
+        names.length > 0 &&
+          problem(
+            'autopilot-unhealthy',
+            place,
+            msg`autopilot reports ${place.datacenter} as unhealthy: ${names}`,
+            msg`A server that lags behind the leader can give outdated answers, so DNS may still list instances that have stopped.`,
+          ),
+      ];
+    },
   }),
   rule({
     subject: msg`autopilot`,

@@ -137,7 +137,6 @@ export function waitLines(found: LookupResult, wait: HealthWait, style: Style): 
   const unchecked = counted.some(({ checkCount }) => checkCount === 0);
   return [
     style.say(msg`Healthy instances of ${name} after ${waited}: ${healthy ?? 0}.`),
-    ...verdictLines(found, style),
     ...style.say(counted).flatMap((one) => instanceLines(one, found.dns.unavailable !== true, style)),
     ...(unchecked
       ? [
@@ -147,6 +146,7 @@ export function waitLines(found: LookupResult, wait: HealthWait, style: Style): 
           ),
         ]
       : []),
+    ...verdictLines(found, style),
     ...noteLines(found, style),
   ];
 }
