@@ -33,7 +33,7 @@ afterEachFile(async () => {
 
 export interface PlainConsul {
   readonly address: string;
-  readonly ports: Readonly<Record<'http' | 'https' | 'server' | 'serf_lan' | 'serf_wan', number>>;
+  readonly ports: Readonly<Record<'http' | 'https' | 'server' | 'serf_lan' | 'serf_wan' | 'dns', number>>;
   /** Empty without ACLs. */
   readonly managementToken: string;
   /** Returns the body of an answer to `/v1/PATH`. @throws Error for other statuses than 200 and 404 */
@@ -43,6 +43,8 @@ export interface PlainConsul {
 
 interface PlainOptions {
   readonly acl?: boolean;
+  /** Opens the DNS port. */
+  readonly dns?: boolean;
   /** Joins this server's cluster instead of starting one. */
   readonly join?: PlainConsul;
   /** Further agent configuration. With `cert_file`, the HTTPS port is open. */
@@ -51,14 +53,15 @@ interface PlainOptions {
 
 /** Starts a server, and waits until it is in the catalog. It runs until the end of the test file. */
 export async function plainConsul(options: PlainOptions = {}): Promise<PlainConsul> {
-  const { acl = false, join: peer, config = {} } = options;
-  const first = await freePorts(5);
+  const { acl = false, dns = false, join: peer, config = {} } = options;
+  const first = await freePorts(8);
   const ports = {
     http: first,
     https: first + 1,
     server: first + 2,
     serf_lan: first + 3,
     serf_wan: first + 4,
+    dns: first + 5,
   };
   const folder = temporaryFolder('consul-');
   const managementToken = peer?.managementToken ?? (acl ? randomUUID() : '');
@@ -73,7 +76,7 @@ export async function plainConsul(options: PlainOptions = {}): Promise<PlainCons
     autopilot: { server_stabilization_time: '1s' },
     ports: {
       ...ports,
-      dns: -1,
+      ...(dns ? {} : { dns: -1 }),
       ...('cert_file' in config ? {} : { https: -1 }),
       ...(reaches(programVersion(), '1.14.0') ? { grpc_tls: -1 } : {}),
     },

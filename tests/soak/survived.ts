@@ -2,9 +2,11 @@
 import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
 import type { ClusterSecrets } from '../../src/main/engine/index.js';
 import { MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
+import type { LiveProblem } from '../../src/shared/live/index.js';
 import { serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
 import { operationsOn, statusOf } from '../integration/support.js';
@@ -21,6 +23,22 @@ function random(seed: number, turn: number): number {
   state = Math.imul(state ^ (state >>> 15), state | 1);
   state ^= state + Math.imul(state ^ (state >>> 7), state | 61);
   return ((state ^ (state >>> 14)) >>> 0) / 2 ** 32;
+}
+
+/** Returns the problems that `status` reports during a change, although restarting servers must not cause them. */
+async function falseAlarmsDuring(change: Promise<unknown>, topology: Topology, secrets: ClusterSecrets) {
+  const ended = change.then(
+    () => true,
+    () => true,
+  );
+  const alarms: LiveProblem[] = [];
+  while (!(await Promise.race([ended, sleep(2000, false)]))) {
+    const { problems } = await statusOf(topology, secrets);
+    alarms.push(
+      ...problems.filter(({ code }) => code === 'servers-disagree' || code === 'dns-token-rejected'),
+    );
+  }
+  return alarms;
 }
 
 /**
@@ -61,7 +79,7 @@ export async function expectSurvived(
   };
   const host = wanted.hosts[Math.floor(random(seed, 1) * wanted.hosts.length)]?.name ?? '';
   const nth = 1 + Math.floor(random(seed, 2) * EVENTS);
-  const written = await writingWhile(
+  const applying = writingWhile(
     wanted,
     async () => {
       const code = await interrupt(nth, { topology: wanted, documents, host, vault });
@@ -71,6 +89,8 @@ export async function expectSurvived(
     },
     token,
   );
+  const [written, alarms] = await Promise.all([applying, falseAlarmsDuring(applying, wanted, secrets)]);
+  expect(alarms).toEqual([]);
   expect((await statusOf(wanted, secrets)).problems).toEqual([]);
   expect(await changesLeft(wanted)).toBe(0);
   expect(written.acknowledged.length).toBeGreaterThan(0);

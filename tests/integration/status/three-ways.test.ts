@@ -1,6 +1,8 @@
 /** The same cluster, healthy and sick, gets the same verdict whether it is managed, imported or opened by address. */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { openCluster } from '../../../src/main/engine/access/index.js';
 import { type ClusterSecrets, withReadToken } from '../../../src/main/engine/index.js';
+import { lookUp } from '../../../src/main/features/lookup/resolve.js';
 import { watchCluster } from '../../../src/main/features/watch/index.js';
 import { MANAGEMENT_TOKEN, READ_TOKEN } from '../../../src/shared/desired/index.js';
 import { quorumAfterLosing } from '../../../src/shared/live/index.js';
@@ -68,6 +70,11 @@ async function blockRpc(host: string): Promise<void> {
     );
   await rules('-I');
   onTestFinished(async () => void (await rules('-D')));
+}
+
+async function dnsVerdictAt(node: string, name: string) {
+  const access = openCluster(topology, withReadToken(sharedContext(topology), secrets));
+  return (await lookUp(access, name, { node })).dns.verdict;
 }
 
 const docker = (verb: string, index: number) =>
@@ -234,10 +241,26 @@ while True:
     expect(addressed?.names).toContain('client-failing node2');
   });
 
+  it('fail DNS once the client’s default token is deleted', async () => {
+    const { SecretID, AccessorID } = await tokenWith('node_prefix "" { policy = "read" }');
+    // It is deleted first, because a client caches a token that it has used.
+    await send('docker01', 'DELETE', `acl/token/${AccessorID}`);
+    await send('docker02', 'PUT', 'agent/token/default', { Token: SecretID });
+    onTestFinished(async () => void (await send('docker02', 'PUT', 'agent/token/default', { Token: '' })));
+    await agreeOn(ways, 'unhealthy', 'dns-token-rejected dc1');
+    expect(await dnsVerdictAt('node2', 'consul')).toMatchObject({ state: 'failed', cause: 'token-rejected' });
+    expect(await dnsVerdictAt('node1', 'consul')).toBeUndefined();
+  });
+
   it('answer no DNS query once the anonymous token has lost its policy', async () => {
     await send('docker01', 'PUT', ANONYMOUS, { Policies: [] });
     for (const { names } of await agreeOn(ways, 'healthy', 'dns-denied dc1'))
       expect(names).toEqual(['dns-denied dc1']);
+    expect(await dnsVerdictAt('node1', 'consul')).toMatchObject({ state: 'warning', cause: 'hidden' });
+    expect(await dnsVerdictAt('node1', 'consul.service.consul')).toMatchObject({
+      state: 'failed',
+      cause: 'hidden',
+    });
   });
 });
 
