@@ -136,7 +136,7 @@ const READERS: Readonly<Record<string, readonly [ask: (api: ConsulApi) => Promis
 const OTHERS =
   'aclGrant aclPolicy connectRoots permissions allows ownToken monitor ' +
   'aclAuthMethods activeConnectRoot connectCa setConnectCa hasIntermediateCa ' +
-  'aclRole findLocks sessionsWithChecks destroySession reportedConfig ' +
+  'aclRole findLocks sessionsWithChecks destroySession reportedConfig wholeCatalog catalogOutline ' +
   'aclCreateExpiring aclDeletePolicy deregisterAtAgent deregisterInCatalog ' +
   'aclBootstrap aclDeleteToken aclPutPolicy aclPutToken aclRoles changeKeyring deregisterNode forceLeave join leave reload removePeer ' +
   'kvCommit kvRejections sessions restoreSnapshot setAgentToken setAutopilot setMaintenance snapshot transferLeader verifyQueries';
