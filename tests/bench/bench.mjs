@@ -139,6 +139,10 @@ const PARTS = {
     return (await import('./lib/connect.mjs')).connectPart(hosts, givenImage(hosts), rounds);
   },
   names: async (_hostsOf, _folder, rounds) => (await import('./lib/names.mjs')).namesPart(rounds),
+  async agreement(hostsOf, _folder, rounds) {
+    const hosts = await hostsOf(1);
+    return (await import('./lib/agreement.mjs')).agreementPart(hosts, givenImage(hosts), rounds);
+  },
   filter: async (_hostsOf, folder, rounds) => (await import('./lib/filter.mjs')).filterPart(folder, rounds),
   'address-commands': async (hostsOf, _folder, rounds) => {
     const hosts = await hostsOf(1);
