@@ -4,12 +4,13 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
-import type { ClusterSecrets } from '../../src/main/engine/index.js';
+import { type ClusterSecrets, withReadToken } from '../../src/main/engine/index.js';
+import { status } from '../../src/main/features/status/read.js';
 import { MANAGEMENT_TOKEN } from '../../src/shared/desired/index.js';
 import type { LiveProblem } from '../../src/shared/live/index.js';
 import { serialiseTopology } from '../../src/shared/topology/index.js';
 import type { Topology } from '../../src/shared/topology/types.js';
-import { operationsOn, statusOf } from '../integration/support.js';
+import { operationsOn, sharedContext, statusOf } from '../integration/support.js';
 import { lostOf, writingWhile } from '../integration/writing.js';
 import { temporaryFolder } from '../temporary.js';
 import { CommandApply, type Scene, type SharedVault } from './moments.js';
@@ -26,14 +27,15 @@ function random(seed: number, turn: number): number {
 }
 
 /** Returns the problems that `status` reports during a change, although restarting servers must not cause them. */
-async function falseAlarmsDuring(change: Promise<unknown>, topology: Topology, secrets: ClusterSecrets) {
+async function falseAlarmsDuring(change: Promise<unknown>, topology: Topology, secrets?: ClusterSecrets) {
+  const context = withReadToken(sharedContext(topology), secrets);
   const ended = change.then(
     () => true,
     () => true,
   );
   const alarms: LiveProblem[] = [];
   while (!(await Promise.race([ended, sleep(2000, false)]))) {
-    const { problems } = await statusOf(topology, secrets);
+    const { problems } = await status(topology, context);
     alarms.push(
       ...problems.filter(({ code }) => code === 'servers-disagree' || code === 'dns-token-rejected'),
     );
