@@ -118,10 +118,11 @@ export function healthOf(
   const unknown: Health = { tone: 'muted', text: say(msg`Health unknown`), asOf };
   if (isHealthUnknown(liveState)) return unknown;
   const alive = nodes.filter((node) => node.status === 'alive' && node.container !== 'exited').length;
+  const muted = new Set(liveState.problems.flatMap(({ code, node }) => (code === 'node-muted' ? node : [])));
   const leaders = datacenters.map((dc) => dc.leader);
   if (leaders.includes(null) || problems.some(({ code }) => code === 'quorum-lost'))
     return { tone: 'bad', text: say(msg`No leader · writes have stopped`), asOf };
-  if (alive < nodes.length)
+  if (alive < nodes.filter(({ name, status }) => status === 'alive' || !muted.has(name)).length)
     return { tone: 'warn', text: say(msg`Degraded · ${alive} of ${nodes.length} alive`), asOf };
   const old = datacenters.find((dc) => dc.staleSince !== null);
   if (old !== undefined) return { tone: 'warn', text: say(msg`No response from ${old.name}`), asOf };

@@ -43,6 +43,15 @@ const server = z.object({
   self: reading(self),
 });
 
+const unhealthy = z.object({
+  name,
+  address: name,
+  /** Autopilot has reported it as unhealthy for two minutes. */
+  lasts: z.literal(true).exactOptional(),
+  /** It has had no contact with the leader for two minutes. Without `lasts`, autopilot has not noticed. */
+  cutOff: z.literal(true).exactOptional(),
+});
+
 const datacenter = z.object({
   name,
   /** null: the document does not say which nodes should exist. */
@@ -62,8 +71,8 @@ const datacenter = z.object({
   /** A background watch adds the catalog's services. */
   listed: reading(list(z.object({ service: name, tags: names }), 200_000)).exactOptional(),
   coordinates: reading(coordinates),
-  /** The servers that autopilot reports as unhealthy. */
-  autopilot: reading(list(z.object({ name, address: name }), MAX_SERVERS)),
+  /** The servers that autopilot reports as unhealthy, or that are cut off from the leader. */
+  autopilot: reading(list(unhealthy, MAX_SERVERS)),
   /** The datacenters that have a living server in WAN gossip. */
   wanAlive: reading(names),
   /** The outcome of one request to each of the other datacenters. */
@@ -120,6 +129,7 @@ export const evidence = z.object({
 });
 
 export type PlannedNode = z.output<typeof planned>;
+export type UnhealthyServer = z.output<typeof unhealthy>;
 export type ServerView = z.output<typeof server>;
 export type DatacenterEvidence = z.output<typeof datacenter>;
 export type ObservedContainer = z.output<typeof container>;

@@ -132,6 +132,7 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'split-servers': {
     manual: msg`Raftyard cannot tell which set your applications need.`,
   },
+  'servers-disagree': () => [{ kind: 'back-up' }],
   'host-unreachable': host,
   'docker-unavailable': host,
   'container-not-running': (problem) => (isAboutList(problem) ? suggestedBy(problem) : [log(problem), PLAN]),
@@ -146,6 +147,7 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'client-failing': (problem) => [log(problem), place(problem)],
   'checks-unsynced': (problem) => [log(problem), ...suggestedBy(problem)],
   'dns-denied': suggestedOrPlan,
+  'dns-token-rejected': (problem) => [log(problem)],
   'check-critical': (problem) => [place(problem)],
   'name-down': ofVerdict,
   'name-degraded': ofVerdict,

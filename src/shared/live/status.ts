@@ -131,6 +131,7 @@ const CAUSES: ReadonlySet<LiveProblemCode> = new Set([
   'docker-unavailable',
   'certificate-expired',
   'token-rejected',
+  'servers-disagree',
   'node-id-differs',
   'returned',
   'other-cluster',

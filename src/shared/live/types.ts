@@ -168,6 +168,7 @@ export type LiveProblemCode =
   | 'unreadable'
   | 'returned'
   | 'split-servers'
+  | 'servers-disagree'
   | 'not-joined'
   | 'service-missing'
   | 'name-down'
@@ -207,6 +208,7 @@ export type LiveProblemCode =
   | 'client-failing'
   | 'checks-unsynced'
   | 'dns-denied'
+  | 'dns-token-rejected'
   | 'dns-musl'
   | 'dns-short-names'
   | 'resolver-unreachable'
@@ -249,7 +251,7 @@ export interface LiveProblem {
   readonly privatePorts?: readonly string[];
   /** For the verdict on a name: the tags that it is about; absent if it is about the service itself. */
   readonly tags?: readonly string[];
-  /** For a verdict: the nodes of the instances that cause it. */
+  /** For a verdict: the nodes of the instances that cause it. For a problem of several agents: those. */
   readonly nodes?: readonly string[];
   /** For a verdict or a node that is down: the entries of the document's `mute` that would accept it. */
   readonly mutes?: readonly Mute[];

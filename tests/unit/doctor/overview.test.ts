@@ -176,7 +176,10 @@ describe('an agent that is down', () => {
     const liveState = liveStateOf(withFound(withChecks(without(['node3']), critical('node3')), found));
     expect(liveState.problems).toHaveLength(6);
     expect(causes(liveState)).toMatchObject([
-      { summary: 'node3 is stopped; losing one more server stops writes', remedies: [start('node3'), {}] },
+      {
+        summary: 'node3 is stopped; losing one more server stops writes',
+        remedies: [start('node3'), {}, { kind: 'mute' }],
+      },
     ]);
   });
 
@@ -190,7 +193,7 @@ describe('an agent that is down', () => {
     const cause = { message: msg`node4 cannot start`, hint: msg`Free the port.` };
     expect(
       causes(liveStateOf(withContainers(without(['node4']), { node4: { state: 'exited', cause } }))),
-    ).toMatchObject([{ summary: 'node4 cannot start', actions: ['log', 'apply', 'start'] }]);
+    ).toMatchObject([{ summary: 'node4 cannot start', actions: ['log', 'apply', 'start', 'mute'] }]);
   });
 
   it('does not hide an unrelated problem', () => {

@@ -20,6 +20,7 @@ import { liveStateSteps } from '../../../shared/live/state.js';
 import type { LiveEvent, LiveProblem, LiveState } from '../../../shared/live/types.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import { saysTokenIsUnknown } from '../../consul/refusals.js';
 import { type AccessContext, type AgentRoute, openCluster } from '../../engine/access/index.js';
 import { observe } from '../../engine/observe/index.js';
 import { HostLink, REFUSALS } from '../../engine/observe/link.js';
@@ -103,9 +104,10 @@ class Heartbeat {
     readonly servers: readonly AgentRoute[],
     readonly connector: HostConnector,
     readonly federated: boolean,
+    readonly mayHaveAcls: boolean,
   ) {}
 
-  /** Returns a fingerprint of the leader, the members, the names and the checks that do not pass; empty if there is no response. */
+  /** Returns a fingerprint of the leader, the members, the names, the checks that do not pass and the default token; empty without a response. */
   async take(signal: AbortSignal): Promise<string> {
     const server = this.servers[this.#turn % this.servers.length];
     if (server === undefined) return '';
@@ -113,17 +115,24 @@ class Heartbeat {
     const link = this.#link;
     try {
       return await link.use(signal, async (connection, own) => {
-        const api = link.api(connection, {
+        const options = {
           ...(server.node && { container: server.node.container }),
           timeoutMs: HEARTBEAT_MS,
           signal: own,
-        });
+        };
+        const api = link.api(connection, options);
+        const rejectsDefault = () =>
+          link
+            .api(connection, { ...options, anonymous: true })
+            .serviceInstances('consul')
+            .then(() => false, saysTokenIsUnknown);
         const checksIn = async (state: 'critical' | 'warning') =>
           (await api.checks(undefined, undefined, state)).value.map(
             ({ node, check }) => `${node} ${check} ${state}`,
           );
         return [
           await api.leader(),
+          this.mayHaveAcls && (await rejectsDefault()),
           ...(await api.members()).map(({ name, status }) => `${name} ${status}`),
           ...(await checksIn('critical')),
           ...(await checksIn('warning')),
@@ -175,8 +184,11 @@ export async function watchAlerts(
     access.routes.filter(({ node }) => node?.role !== 'client'),
     ({ node }) => node?.datacenter ?? '',
   );
+  // An address has its full checks often enough.
+  const { hosts, agents } = offersOf(topology);
+  const mayHaveAcls = hosts && (topology.secure.acl || !agents);
   const heartbeats = [...servers.values()].map(
-    (routes) => new Heartbeat(routes, connector, servers.size > 1),
+    (routes) => new Heartbeat(routes, connector, servers.size > 1, mayHaveAcls),
   );
   const newChecks = new NewChecks();
   let last = { heartbeat: '', at: Number.NEGATIVE_INFINITY, holdsMs: 0 };

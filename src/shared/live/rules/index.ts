@@ -10,6 +10,7 @@ import { bySeverity, isOfApplication, isVerdict } from '../problems.js';
 import { inOrderOfRepair, withSafeHints } from '../server-sets.js';
 import type { LiveDatacenter, LiveProblem } from '../types.js';
 import { ADOPTED_RULES } from './adopted.js';
+import { AGREEMENT_RULE } from './agreement.js';
 import { BACKUP_RULES } from './backups.js';
 import { CONTAINER_DNS_RULES } from './container-dns.js';
 import { FAILED_CONTAINER_RULE } from './failed-containers.js';
@@ -35,6 +36,7 @@ const RULES = [
   RAFT_RULES,
   MEMBER_RULES,
   SPLIT_RULES,
+  AGREEMENT_RULE,
   SECURITY_RULES,
   SERVICE_RULES,
   FAILED_CONTAINER_RULE,
