@@ -3,7 +3,8 @@ import { english, isMessage } from './text/index.js';
 
 /** Renders messages in English for programs, and adds the `values` of a `message` next to it. */
 function forPrograms(value: unknown): unknown {
-  if (isMessage(value)) return english(value);
+  // A value that is marked with its kind keeps its type.
+  if (isMessage(value)) return 'kind' in value ? forPrograms(value.values[0]) : english(value);
   if (Array.isArray(value)) return value.map(forPrograms);
   if (typeof value !== 'object' || value === null) return value;
   const entries = Object.entries(value).map(([key, entry]): [string, unknown] => [key, forPrograms(entry)]);

@@ -13,15 +13,9 @@ import { RaftyardError, toEnvelope } from '../../shared/errors.js';
 import { type AddressConsent, addressConsentText } from '../../shared/features/connect/consent.js';
 import { jsonParts, toJson } from '../../shared/json.js';
 import type { NewClusterQuestion } from '../../shared/live/identity.js';
-import {
-  hostsIn,
-  isMessage,
-  type Language,
-  type Message,
-  msg,
-  plural,
-  type Text,
-} from '../../shared/text/index.js';
+import type { IssueCode } from '../../shared/plan/issue-codes.js';
+import { repeatedIssue } from '../../shared/plan/issue-text.js';
+import { hostsIn, type Language, type Message, msg, plural, type Text } from '../../shared/text/index.js';
 import type { SshClientName, Topology } from '../../shared/topology/types.js';
 import type { ConnectorPrompts, Consent, HostKeyQuestion } from '../host/types.js';
 import type { ClusterOperations } from '../operations/cluster.js';
@@ -70,8 +64,8 @@ export class App {
   readonly documents = new Map<string, string>();
   /** The notes that plans have shown, for commands that make several plans. */
   readonly noted = new Set<string>();
-  /** The notes and issues that have been printed, with their codes. An error refers to them instead of repeating them. */
-  readonly #told = new Map<string, string | undefined>();
+  /** The codes of the issues that have been printed. An error refers to them instead of repeating them. */
+  readonly #told = new Set<IssueCode>();
   /** Notes that are printed when the command ends, each once. */
   readonly #notices = new Map<string, Message>();
   readonly #abort = new AbortController();
@@ -156,7 +150,6 @@ export class App {
 
   /** Writes an additional note to standard error. */
   note(text: Text): void {
-    this.markTold(text);
     this.err.line(`${this.errStyle('yellow', msg`note:`)} ${this.errStyle.say(text)}`);
   }
 
@@ -165,22 +158,17 @@ export class App {
     this.#notices.set(JSON.stringify(text), text);
   }
 
-  /** Records that a text has been printed. @param code of the issue that it belongs to */
-  markTold(text: Text, code?: string): void {
-    this.#told.set(this.errStyle.say(text), code);
+  /** Records that an issue of a plan has been printed, with its hint. */
+  markTold(code: IssueCode): void {
+    this.#told.add(code);
   }
 
-  /** Returns the text of an error, or a reference to its cause if that has been printed. */
+  /** Returns the text of an error, or a reference to the issue that it repeats if that has been printed. */
   untold(text: Text): Text {
-    const [inner] = isMessage(text) ? text.values.filter(isMessage) : [];
-    const said = [text, inner ?? text]
-      .map((one) => this.errStyle.say(one))
-      .find((one) => this.#told.has(one));
-    if (said === undefined) return text;
-    const code = this.#told.get(said);
-    return code === undefined
-      ? msg`stopped because of the note above`
-      : msg`stopped because of the issue ${code} above`;
+    const code = repeatedIssue(text);
+    return code !== undefined && this.#told.has(code)
+      ? msg`stopped because of the issue ${code} above`
+      : text;
   }
 
   /** Fails early if a command needs confirmation and there is neither `--yes` nor a terminal. @throws RaftyardError usage */
@@ -377,11 +365,10 @@ export class App {
       for (const finding of error.findings) this.err.line(findingLine(error.file, finding, this.errStyle));
     if (this.json) this.event({ type: 'error', error: envelope });
     const rendered = this.errStyle.say(envelope);
-    const message = this.errStyle.say(this.untold(envelope.message));
-    const isTold = message !== rendered.message;
+    const text = this.untold(envelope.message);
+    const [message, isTold] = [this.errStyle.say(text), text !== envelope.message];
     const host = rendered.host === undefined || isTold ? '' : ` (${rendered.host})`;
-    const hint =
-      rendered.hint === undefined || (isTold && this.#told.has(rendered.hint)) ? '' : ` — ${rendered.hint}`;
+    const hint = rendered.hint === undefined || isTold ? '' : ` — ${rendered.hint}`;
     this.err.line(`${this.errStyle('red', msg`error:`)} ${message}${host}${hint}`);
     if (this.io.env['RAFTYARD_DEBUG'] === '1' && error instanceof Error) this.err.foreign(error.stack ?? '');
     return exitCodeOf(envelope.code);

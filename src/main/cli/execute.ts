@@ -41,14 +41,10 @@ export function showPlan(
   if (!app.json) for (const line of planLines(planned, app.style, detail)) app.out.line(line);
   else {
     // With --json, the issues are still shown on standard error, next to the question.
-    const issues = [...furtherIssues(checks, plan, app.errStyle), ...plan.issues];
+    const issues = [...furtherIssues(checks, plan), ...plan.issues];
     for (const line of issueLines(issues, app.errStyle)) app.err.line(line);
   }
-  for (const { severity, code, message, hint } of plan.issues) {
-    if (severity === 'note') continue;
-    app.markTold(message, code);
-    if (hint !== undefined) app.markTold(hint, code);
-  }
+  for (const { severity, code } of plan.issues) if (severity !== 'note') app.markTold(code);
   if (rehearsal !== undefined) app.note(verdictOf(rehearsal));
 }
 

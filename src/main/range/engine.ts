@@ -6,7 +6,7 @@ import { homedir, release } from 'node:os';
 import { join } from 'node:path';
 import Docker from 'dockerode';
 import { RaftyardError } from '../../shared/errors.js';
-import { msg } from '../../shared/text/index.js';
+import { keepCase, msg } from '../../shared/text/index.js';
 import { inTime, pollUntil } from '../lib/wait.js';
 import { withLock } from '../store/file-lock.js';
 import { recordForwarding, restoreForwarding, unmountBelow } from './leftovers.js';
@@ -188,7 +188,8 @@ async function startOwn(signal: AbortSignal | undefined): Promise<Engine> {
   const again = await answers(socket);
   if (again !== null) return { docker: again, socket, ours: true };
   const program = await which('dockerd');
-  if (program === null) throw new RaftyardError('internal', msg`dockerd is still missing after installation`);
+  if (program === null)
+    throw new RaftyardError('internal', keepCase(msg`dockerd is still missing after installation`));
   await mkdir(enginePath(), { recursive: true });
   await mkdir(engineRunPath(), { recursive: true });
   await chmod(engineRunPath(), 0o700);

@@ -74,7 +74,7 @@ export function diagnosisOf(liveState: LiveState | null): ProblemRows {
   const known = diagnoses.get(liveState);
   if (known !== undefined) return known;
   const rows = problemRows(liveState, currentEdits());
-  const diagnosis = { ...rows, problems: rowsByHost(unfinishedFirst(rows.problems), hostsNow(), liveState) };
+  const diagnosis = { ...rows, problems: rowsByHost(unfinishedFirst(rows.problems), hostsNow()) };
   diagnoses.set(liveState, diagnosis);
   return diagnosis;
 }

@@ -1,11 +1,13 @@
 import { ChevronDown, CircleAlert, FileText, Info, PencilLine, TriangleAlert } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
+import { canRun } from '../../shared/availability.js';
 import type { ProblemRow } from '../../shared/doctor/overview.js';
 import { type LiveProblem, pendingSubject, type Remedy, suggestedBy } from '../../shared/live/index.js';
 import { ownRemedies } from '../../shared/live/remedies.js';
 import type { HostCheck } from '../../shared/plan/checks/index.js';
 import { english, type Message, moreSimilar, msg, namesOr, plural } from '../../shared/text/index.js';
 import { type Finding, writtenAt } from '../../shared/topology/index.js';
+import { showPlan } from '../commands/commands.js';
 import { openApplication } from '../commands/pages.js';
 import { useSay } from '../i18n/index.js';
 import { remedyFilter } from '../lib/remedy-filter.js';
@@ -14,6 +16,7 @@ import { useDocument } from '../stores/document.js';
 import { fieldOfCheck } from '../stores/host-problems.js';
 import { useProblems } from '../stores/problems.js';
 import { useUi } from '../stores/ui.js';
+import { EditButtons } from './EditButtons.js';
 import { RemedyButtons } from './HintButtons.js';
 import { CHECK_NAMES } from './labels.js';
 import { Paged } from './Paged.js';
@@ -129,6 +132,7 @@ function DetailText({ message, hint }: Detail) {
     <>
       {message !== undefined && <div>{withCode(sentence(message))}</div>}
       {hint !== undefined && <div className="muted">{withCode(sentence(hint))}</div>}
+      {canRun('apply', offers()) && <EditButtons hint={hint} plan={showPlan} />}
     </>
   );
 }

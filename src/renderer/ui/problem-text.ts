@@ -3,14 +3,11 @@ import { isMessage, type Message, type MessageValue, msg, type Text } from '../.
 import type { Draft, Finding } from '../../shared/topology/index.js';
 import { type Say, useLanguage, useSay } from '../i18n/index.js';
 
-/** Programs whose names keep their case. */
-const PROGRAM = /^(sshd?|sudo|systemd|firewalld|iptables|nftables|ufw|dockerd)\b/;
-
 /** Returns whether a text begins with an ordinary word, rather than with a name or a key of the document. */
 function beginsWithWord(text: MessageValue | undefined): boolean {
-  if (!isMessage(text)) return false;
+  if (!isMessage(text) || 'keepsCase' in text) return false;
   if (text.template.startsWith('{0}')) return beginsWithWord(text.values[0]);
-  return /^[a-z]+ /.test(text.template) && !PROGRAM.test(text.template);
+  return /^[a-z]+ /.test(text.template);
 }
 
 /** Capitalizes a rendered finding. Findings begin in lower case, because the command line prints them after a prefix. */

@@ -1,5 +1,5 @@
 /** Diagnoses from an agent's log why it fails to start or join. Pure. */
-import { ifManaged, type Message, msg, suggest } from '../text/index.js';
+import { asNode, ifManaged, type Message, msg, suggest } from '../text/index.js';
 import { suggest as closest } from '../topology/text.js';
 
 /** The cause of a failure, and what to do about it. */
@@ -62,7 +62,7 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
     kind: 'offline-too-long',
     pattern: /refusing to rejoin cluster[^\n]{0,300}server_rejoin_age_max \(([0-9hms.]{1,20})\)/,
     cause: (name, after = '') => ({
-      message: msg`${name} cannot start: it was stopped for longer than server_rejoin_age_max (${after})`,
+      message: msg`${asNode(name)} cannot start: it was stopped for longer than server_rejoin_age_max (${after})`,
       hint: ifManaged(
         msg`Plan again to see how long it was stopped and what to do.`,
         msg`First run consul operator raft list-peers on another server. If it lists a leader, move this server’s data directory aside and start it again. Otherwise, raise server_rejoin_age_max.`,
@@ -73,7 +73,7 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
     kind: 'config-invalid',
     pattern: /flag provided but not defined: (-[\w-]+)/,
     cause: (name, flag = '') => ({
-      message: msg`${name} cannot start: this version of Consul has no option ${flag}`,
+      message: msg`${asNode(name)} cannot start: this version of Consul has no option ${flag}`,
       hint: OPTION_HINT,
     }),
   },
@@ -81,7 +81,7 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
     kind: 'config-invalid',
     pattern: /invalid config key (\S+)/,
     cause: (name, key = '') => ({
-      message: msg`${name} cannot start: this version of Consul has no configuration key ${key}`,
+      message: msg`${asNode(name)} cannot start: this version of Consul has no configuration key ${key}`,
       hint: keyHint(key),
     }),
   },
@@ -89,7 +89,7 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
     kind: 'config-invalid',
     pattern: /config: (?:Open|Stat|Readdir) failed on (\S+)\. ([^\n]+)/,
     cause: (name, file = '', why = '') => ({
-      message: msg`${name} cannot start: it cannot read its configuration file ${file}: ${why}`,
+      message: msg`${asNode(name)} cannot start: it cannot read its configuration file ${file}: ${why}`,
       hint: OPTION_HINT,
     }),
   },
@@ -97,7 +97,7 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
     kind: 'config-invalid',
     pattern: /failed to parse (\S+): ([^\n]+)/,
     cause: (name, file = '', why = '') => ({
-      message: msg`${name} cannot start: its configuration file ${file} is not valid: ${why}`,
+      message: msg`${asNode(name)} cannot start: its configuration file ${file} is not valid: ${why}`,
       hint: FILE_HINT,
     }),
   },
@@ -105,7 +105,7 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
     kind: 'config-invalid',
     pattern: /raft_protocol version (\d+) is not supported/,
     cause: (name, version = '') => ({
-      message: msg`${name} cannot start: this version of Consul does not support Raft protocol ${version}`,
+      message: msg`${asNode(name)} cannot start: this version of Consul does not support Raft protocol ${version}`,
       hint: msg`Remove -raft-protocol from the node's agent options.`,
     }),
   },
@@ -113,7 +113,7 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
     kind: 'config-invalid',
     pattern: /encrypt has invalid key/,
     cause: (name) => ({
-      message: msg`${name} cannot start: its gossip key is not valid`,
+      message: msg`${asNode(name)} cannot start: its gossip key is not valid`,
       hint: SECRET_HINT,
     }),
   },
@@ -121,7 +121,7 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
     kind: 'bind-address',
     pattern: /Advertise address cannot be 0\.0\.0\.0/,
     cause: (name) => ({
-      message: msg`${name} cannot start: it advertises an address that no other agent can reach (0.0.0.0 or ::)`,
+      message: msg`${asNode(name)} cannot start: it advertises an address that no other agent can reach (0.0.0.0 or ::)`,
       hint: ADDRESS_HINT,
     }),
   },
@@ -129,7 +129,7 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
     kind: 'bind-address',
     pattern: /(?:Multiple|No) \S+ \S+ address(?:es)? found/,
     cause: (name) => ({
-      message: msg`${name} cannot start: it cannot determine which of the host's addresses to use`,
+      message: msg`${asNode(name)} cannot start: it cannot determine which of the host's addresses to use`,
       hint: ADDRESS_HINT,
     }),
   },
@@ -137,7 +137,7 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
     kind: 'bind-address',
     pattern: /listen \w+ (\S+): bind: cannot assign requested address/,
     cause: (name, address = '') => ({
-      message: msg`${name} cannot start: its host does not have the address of ${address}`,
+      message: msg`${asNode(name)} cannot start: its host does not have the address of ${address}`,
       hint: ifManaged(
         msg`Compare the address in the document with \`ip address\` on the host.`,
         msg`Compare the addresses in the agent's configuration with those of the host.`,
@@ -148,7 +148,7 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
     kind: 'port-in-use',
     pattern: /listen \w+ (\S+): bind: address already in use/,
     cause: (name, address = '') => ({
-      message: msg`${name} cannot start: another program listens on ${address}`,
+      message: msg`${asNode(name)} cannot start: another program listens on ${address}`,
       hint: msg`Run \`ss -lntup\` on the host to find the program. Stop it, or use another port for Consul.`,
     }),
   },
@@ -156,7 +156,7 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
     kind: 'permission-denied',
     pattern: /listen \w+ (\S+): bind: permission denied/,
     cause: (name, address = '') => ({
-      message: msg`${name} cannot start: it has no permission to listen on ${address}`,
+      message: msg`${asNode(name)} cannot start: it has no permission to listen on ${address}`,
       hint: msg`Ports below 1024 need CONSUL_ALLOW_PRIVILEGED_PORTS in the container's environment.`,
     }),
   },
@@ -164,7 +164,7 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
     kind: 'config-invalid',
     pattern: /'bootstrap_expect > 0' and 'bootstrap = true' are mutually exclusive/,
     cause: (name) => ({
-      message: msg`${name} cannot start: both -bootstrap and -bootstrap-expect are set`,
+      message: msg`${asNode(name)} cannot start: both -bootstrap and -bootstrap-expect are set`,
       hint: OPTION_HINT,
     }),
   },
@@ -172,7 +172,7 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
     kind: 'config-invalid',
     pattern: /'bootstrap(?:_expect > 0|\s*= true)' requires 'server = true'/,
     cause: (name) => ({
-      message: msg`${name} cannot start: only a server can have -bootstrap or -bootstrap-expect`,
+      message: msg`${asNode(name)} cannot start: only a server can have -bootstrap or -bootstrap-expect`,
       hint: OPTION_HINT,
     }),
   },
@@ -180,7 +180,7 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
     kind: 'config-invalid',
     pattern: /data_dir "([^"\n]+)" is not a directory/,
     cause: (name, path = '') => ({
-      message: msg`${name} cannot start: its data directory ${path} is a file`,
+      message: msg`${asNode(name)} cannot start: its data directory ${path} is a file`,
       hint: msg`Choose another data location, or remove the file from the host.`,
     }),
   },
@@ -188,7 +188,7 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
     kind: 'disk-full',
     pattern: /no space left on device/,
     cause: (name) => ({
-      message: msg`${name} cannot write its data: the host's disk is full`,
+      message: msg`${asNode(name)} cannot write its data: the host's disk is full`,
       hint: msg`Free up space on the host (check with \`df -h\` and \`docker system df\`), then restart the agent.`,
     }),
   },
@@ -196,7 +196,7 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
     kind: 'certificate-unreadable',
     pattern: /Failed to load cert\/key pair: ([^\n]+)/,
     cause: (name, why = '') => ({
-      message: msg`${name} cannot start: it cannot read its certificate: ${why}`,
+      message: msg`${asNode(name)} cannot start: it cannot read its certificate: ${why}`,
       hint: ifManaged(
         msg`Apply again to rewrite the certificates that Raftyard issues${suggest('apply')}.`,
         msg`Check cert_file and key_file in the agent's configuration.`,
@@ -207,7 +207,7 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
     kind: 'permission-denied',
     pattern: /(?:open|mkdir|stat) ([^\s:]+): permission denied/,
     cause: (name, path = '') => ({
-      message: msg`${name} cannot start: it has no permission to read or write ${path}`,
+      message: msg`${asNode(name)} cannot start: it has no permission to read or write ${path}`,
       hint: msg`In Consul images the agent runs as user 100. Make it the owner of the files, for example with \`chown -R 100\`.`,
     }),
   },
@@ -215,7 +215,7 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
     kind: 'disk-read-only',
     pattern: /read-only file system/i,
     cause: (name) => ({
-      message: msg`${name} cannot start: its data directory is read-only`,
+      message: msg`${asNode(name)} cannot start: its data directory is read-only`,
       hint: msg`Check the disk and its mount options, make it writable, then restart the agent.`,
     }),
   },
@@ -224,7 +224,7 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
     pattern:
       /(?:Error|failed) (?:loading|parsing|reading|to read) (?:from )?(?:CA|CAs|certificate)[^\n]*|Verify(?:Incoming|Outgoing) set[^\n]*|verify_(?:incoming|outgoing) is enabled[^\n]*/i,
     cause: (name) => ({
-      message: msg`${name} cannot start: a CA file or certificate that its TLS settings need is missing or not valid`,
+      message: msg`${asNode(name)} cannot start: a CA file or certificate that its TLS settings need is missing or not valid`,
       hint: msg`Check ca_file, cert_file and key_file in the agent's configuration.`,
     }),
   },
@@ -248,7 +248,7 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
     pattern,
     file,
     cause: (name: string) => ({
-      message: msg`${name} cannot start: ${file} in its data directory is damaged`,
+      message: msg`${asNode(name)} cannot start: ${file} in its data directory is damaged`,
       hint:
         file === 'raft' || file === 'node-id'
           ? msg`If it is a server, first run consul operator raft list-peers on another one, and continue only if that lists a leader. Move ${file} aside, then start the agent.`
@@ -263,35 +263,35 @@ const JOINING: readonly Row[] = [
     pattern:
       /No installed keys could decrypt the message|Encryption is configured but remote state is not encrypted|Remote state is encrypted and encryption is not configured/,
     cause: (name) => ({
-      message: msg`another agent tries to join ${name} with a different gossip key, or one of the two has none`,
+      message: msg`another agent tries to join ${asNode(name)} with a different gossip key, or one of the two has none`,
       hint: SECRET_HINT,
     }),
   },
   {
     pattern: /Member '([^']+)' part of wrong datacenter '([^']+)'/,
     cause: (name, other = '', datacenter = '') => ({
-      message: msg`${other} tries to join ${name}, but belongs to datacenter ${datacenter}`,
+      message: msg`${asNode(other)} tries to join ${asNode(name)}, but belongs to datacenter ${datacenter}`,
       hint: msg`Give both the same datacenter, or remove the address of one from the other's retry_join.`,
     }),
   },
   {
     pattern: /Member '([^']+)' has conflicting node ID/,
     cause: (name, other = '') => ({
-      message: msg`${other} cannot join ${name}: both have the same node ID, as on cloned machines`,
+      message: msg`${asNode(other)} cannot join ${asNode(name)}: both have the same node ID, as on cloned machines`,
       hint: msg`Delete the node-id file from the new agent's data directory, then restart it.`,
     }),
   },
   {
     pattern: /Node name conflicts with another node at (\S+?)\.? Names must be unique/,
     cause: (name, address = '') => ({
-      message: msg`the agent at ${address} has the same node name as ${name}`,
+      message: msg`the agent at ${address} has the same node name as ${asNode(name)}`,
       hint: msg`Give each agent its own node name.`,
     }),
   },
   {
     pattern: /Member has a conflicting expect value/,
     cause: (name) => ({
-      message: msg`${name} expects a different number of servers than another server (-bootstrap-expect)`,
+      message: msg`${asNode(name)} expects a different number of servers than another server (-bootstrap-expect)`,
       hint: ifManaged(
         msg`Set the same -bootstrap-expect on all servers. The next apply does this${suggest('apply')}.`,
         msg`First run consul operator raft list-peers -stale on every server. If none has data, set the same -bootstrap-expect on all. Otherwise join the one that has.`,
@@ -302,7 +302,7 @@ const JOINING: readonly Row[] = [
     // The agent also logs this about the tokens of HTTP requests.
     pattern: /^(?!.*\bhttp:).*(?:ACL not found|lacks permission 'node:write')/m,
     cause: (name) => ({
-      message: msg`the servers do not register ${name}: it has no ACL token with node:write`,
+      message: msg`the servers do not register ${asNode(name)}: it has no ACL token with node:write`,
       hint: ifManaged(
         msg`Apply again to give every agent its own token${suggest('apply')}.`,
         msg`Create a token with the node's identity, and set it with consul acl set-agent-token agent.`,

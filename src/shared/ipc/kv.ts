@@ -80,7 +80,7 @@ export const kvChannels = {
   'kv:allow': ask(z.strictObject({ allow: z.boolean().optional() })).answers<number | null>(),
   /**
    * Returns the changes that a request would make. `text: null` deletes; an import shows a file dialog, and returns null if it is
-   * dismissed. `changes` is the first page of `total`.
+   * dismissed. `changes` is the first page of `total`. If the write stops halfway, `kv:unfinished` lists it under `unfinishedId`.
    */
   'kv:plan': ask(
     z.strictObject({
@@ -110,7 +110,9 @@ export const kvChannels = {
         z.strictObject({ kind: z.literal('resume'), operation: task }),
       ]),
     }),
-  ).answers<(KeyReview & { readonly id: string; readonly total: number }) | null>(),
+  ).answers<
+    (KeyReview & { readonly id: string; readonly total: number; readonly unfinishedId?: string }) | null
+  >(),
   /** Returns a page of the changes of one of the latest plans. */
   'kv:changes': ask(z.strictObject({ id: task, offset: z.number().int().min(0) })).answers<
     readonly KeyChange[]

@@ -73,11 +73,9 @@ const host = (problem: LiveProblem): Remedy[] => [
   problem.host === undefined ? place(problem) : { kind: 'host', host: problem.host },
 ];
 
-/** Returns the remedy that starts Docker where these problems found it stopped. One that runs but fails has no hint. */
+/** Returns the remedy that starts Docker where these problems found it stopped. */
 export function dockerStarts(problems: readonly LiveProblem[]): Remedy[] {
-  const hosts = problems.flatMap(({ code, host, hint }) =>
-    code === 'docker-unavailable' && hint !== undefined ? (host ?? []) : [],
-  );
+  const hosts = problems.flatMap(({ host, dockerStopped }) => (dockerStopped ? (host ?? []) : []));
   return hosts.length === 0 ? [] : [{ kind: 'start-docker', hosts }];
 }
 

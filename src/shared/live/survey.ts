@@ -50,6 +50,8 @@ const problem = schemaOf<LiveProblem>()(
     host: name.exactOptional(),
     service: name.exactOptional(),
     message: sentence,
+    diagnosed: z.literal(true).exactOptional(),
+    dockerStopped: z.literal(true).exactOptional(),
     sets: list(serverSet, MAX_SERVERS).exactOptional(),
     privatePorts: names.exactOptional(),
     tags: names.exactOptional(),

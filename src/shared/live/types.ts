@@ -245,6 +245,10 @@ export interface LiveProblem {
   readonly hint?: Message;
   /** Added by `status` and `watch`: commands that resolve or explain the problem, best first. */
   readonly remedies?: readonly string[];
+  /** For an agent that is down: its message names the cause, which its log or its files show. */
+  readonly diagnosed?: true;
+  /** For `docker-unavailable`: Docker is stopped, rather than running and failing. */
+  readonly dockerStopped?: true;
   /** For `split-servers`: the sets of servers that claim the datacenter. */
   readonly sets?: readonly ServerSet[];
   /** For `service-public`: the entries that the document's `privatePorts` lacks. */

@@ -18,7 +18,9 @@ function firstNew<T>(items: readonly T[], others: readonly T[], keyOf: (item: T)
 }
 
 const issueKey = ({ severity, code, host, node }: PlanIssue): string => `${severity} ${code} ${host} ${node}`;
-const stepKey = ({ host, title }: Step): string => `${host} ${english(title)}`;
+/** IDs count the steps of a kind, so one more file would change those of the later files. */
+const stepKey = ({ id, host, action }: Step): string =>
+  'path' in action ? `${host} ${action.kind} ${action.path}` : id;
 
 const leadersIn = (facts: Facts): string =>
   english(

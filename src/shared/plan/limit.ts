@@ -1,7 +1,7 @@
 /** Plans that are limited to some clients. The other clients are not contacted, and count as unreachable: nothing is concluded about them. */
 
 import { RaftyardError } from '../errors.js';
-import { hostsIn, type Message, msg, nameList } from '../text/index.js';
+import { hostsIn, type Message, msg, nameList, offering } from '../text/index.js';
 import { allNodes } from '../topology/index.js';
 import { show } from '../topology/text.js';
 import type { Topology } from '../topology/types.js';
@@ -106,6 +106,6 @@ export function limitIssues(builder: PlanBuilder, draft: Draft): void {
       severity: 'confirm',
       code: 'limit-firewalls',
       message: msg`The firewalls of the other clients are not changed, and may block gossip from ${nameList(joining.map(({ node }) => node.node))}`,
-      hint: msg`Apply without a limit afterwards, or set networks in the document.`,
+      hint: offering(msg`Apply without a limit afterwards, or set networks in the document.`, 'networks'),
     });
 }

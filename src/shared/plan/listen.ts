@@ -1,5 +1,5 @@
 import type { DesiredNode } from '../desired/types.js';
-import { msg, nameList } from '../text/index.js';
+import { msg, nameList, offering } from '../text/index.js';
 import { type Listen, movedApi, PROTOCOLS } from '../topology/listen.js';
 import type { Host } from '../topology/types.js';
 import { addressOf, isLoopback } from '../values/index.js';
@@ -37,7 +37,10 @@ function closedNewcomers({ topology: { id, hosts, api, dns }, nodes, facts }: Dr
           host,
           node,
           message: msg`${node} will not serve ${closed} beyond loopback, although other nodes of its role do`,
-          hint: msg`If other machines are to use it, add listen to its host in the document.`,
+          hint: offering(
+            msg`If other machines are to use it, add listen to its host in the document.`,
+            'hosts',
+          ),
         },
       ];
     });
@@ -67,6 +70,9 @@ export const checkListen = phase((builder, draft) => {
       severity: 'blocker',
       code: 'http-api-elsewhere',
       message: msg`api: ${api} needs port 8500, but listen.http has another port on ${nameList(moved)}`,
-      hint: msg`Remove listen.http there, or use api: loopback and list all addresses in listen.http.`,
+      hint: offering(
+        msg`Remove listen.http there, or use api: loopback and list all addresses in listen.http.`,
+        'api',
+      ),
     });
 });

@@ -1,6 +1,6 @@
 /** Plan issues of firewalls that allow networks, or should. */
 import { sourceOfRule } from '../shell/firewall.js';
-import { msg, nameList } from '../text/index.js';
+import { msg, nameList, offering } from '../text/index.js';
 import { SECURE_PARTS } from '../topology/index.js';
 import { canonicalAddress, insideOf, isLoopback } from '../values/index.js';
 import type { PlanBuilder } from './builder.js';
@@ -77,7 +77,7 @@ export function networkIssues(builder: PlanBuilder, draft: Draft): void {
       severity: 'note',
       code: 'networks-recommended',
       message: msg`Each firewall has rules for ${nodes.length - 1} other hosts, and every new node changes all of them`,
-      hint: msg`Set networks in the document, such as networks: [10.0.0.0/16].`,
+      hint: offering(msg`Set networks in the document, such as networks: [10.0.0.0/16].`, 'networks'),
     });
   if (networks === undefined || firewall !== 'open') return;
   if (!SECURE_PARTS.every((part) => secure[part]))

@@ -1,9 +1,10 @@
 /** Divides a plan's steps into phases for display. Pure. */
 
 import { groupBy } from '../group-by.js';
-import { english, type Message, msg } from '../text/index.js';
+import { type Message, msg } from '../text/index.js';
 import { stepWith } from './builder.js';
 import { groupsOf, type StepGroup } from './groups.js';
+import { repeatedIssue } from './issue-text.js';
 import { traitsOf } from './step-kinds.js';
 import type { Plan, Step, StepKind } from './types.js';
 
@@ -116,9 +117,8 @@ const isFinalCheck = ({ steps: [{ action }] }: StepGroup): boolean =>
 
 /** Groups steps without the notes that the plan also has as issues. */
 function groupsIn({ issues }: Pick<Plan, 'issues'>, steps: readonly Step[]): readonly StepGroup[] {
-  const told = new Set(issues.map(({ host, message }) => `${host} ${english(message)}`));
-  const isTold = ({ host, note }: Step): boolean =>
-    note !== undefined && told.has(`${host} ${english(note)}`);
+  const told = new Set(issues.map(({ host, code }) => `${host} ${code}`));
+  const isTold = ({ host, note }: Step): boolean => told.has(`${host} ${repeatedIssue(note)}`);
   return groupsOf(steps.map((step) => (isTold(step) ? stepWith(step, { note: msg`` }) : step)));
 }
 

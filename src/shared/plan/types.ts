@@ -409,6 +409,8 @@ export interface PlanIssue {
   readonly message: Message;
   /** Suggested action, or the available options. */
   readonly hint?: Message;
+  /** For `registrar-socket`: the document does not limit the names that containers may claim. */
+  readonly anyName?: true;
   /** What the issue announces will stop working on `node`, or without one on every node. The run does not stop for it. */
   readonly affects?: Affected;
 }

@@ -25,6 +25,8 @@ export interface RecordedRun extends PastRun {
 export interface NamedRun extends RecordedRun {
   /** Absent unless the run is done, and in records that an earlier version wrote or rewrote. */
   readonly request?: Message;
+  /** It created the cluster. */
+  readonly deployment?: true;
 }
 
 export interface History {
@@ -47,8 +49,12 @@ export function endOf({ end, interrupted }: RecordedRun): Message {
 /** Returns the operation of a run; earlier versions of Raftyard recorded only its kind. */
 export const operationOf = ({ operation, kind }: RecordedRun): Operation => operation ?? kind;
 
-/** Returns whether a run created its cluster. Records store the template, so it is the same in every language. */
-export const wasDeployment = ({ request }: NamedRun): boolean => request?.template === 'Deploy {0}: {1}';
+/** What releases up to b22984ab stored instead of `deployment`. It does not follow the wording of today's plans. */
+const RELEASED_DEPLOYMENT = 'Deploy {0}: {1}';
+
+/** Returns whether a run created its cluster. */
+export const wasDeployment = ({ deployment, request }: NamedRun): boolean =>
+  deployment ?? request?.template === RELEASED_DEPLOYMENT;
 
 /** Returns the note for an incomplete history. */
 export const unreadNote = ({ unread }: History): Message =>

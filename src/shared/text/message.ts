@@ -93,6 +93,12 @@ const isTranslated = (value: MessageValue | undefined): boolean =>
 /** Returns whether a value of a message is a list of values. */
 export const isList = (value: MessageValue): value is readonly MessageValue[] => Array.isArray(value);
 
+/** Returns every message in a value, each before those that it contains. */
+export function partsOf(value: MessageValue): Message[] {
+  if (isList(value)) return value.flatMap(partsOf);
+  return isMessage(value) ? [value, ...partsOf(value.values)] : [];
+}
+
 /** Returns a message in English: for logs, journals, files and programs that parse the output. */
 export const english = (text: Text): string => render(text);
 

@@ -26,6 +26,7 @@ import {
   operationOf,
   progressAfter,
   type RecordedRun,
+  wasDeployment,
   withRun,
 } from '../../../src/shared/run/history.js';
 import type { PlannedRestore, Restored } from '../../../src/shared/snapshots/index.js';
@@ -76,6 +77,14 @@ it.each([
   expect(
     mergedRuns([record.journal.runs()]).map(({ request = msg`` }: NamedRun) => english(request)),
   ).toEqual([title]);
+  const [stored] = mergedRuns([record.journal.runs()]);
+  const reworded = stored && { ...stored, request: msg`Other words` };
+  expect(reworded && wasDeployment(reworded)).toBe(result === 'done');
+});
+
+it('recognizes the deployment that a release recorded', () => {
+  const released = (template: string) => ({ request: { template, values: [] } }) as unknown as NamedRun;
+  expect(['Deploy {0}: {1}', 'Destroy {0}'].map(released).map(wasDeployment)).toEqual([true, false]);
 });
 
 it('lists only completed steps, also for a run that is killed', async () => {

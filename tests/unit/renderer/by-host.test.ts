@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { byHost, eventByHost } from '../../../src/renderer/lib/by-host.js';
-import { english, msg, namesOr, suggest } from '../../../src/shared/text/index.js';
+import { toJson } from '../../../src/shared/json.js';
+import { asAgent, asNode, english, msg, namesOr, suggest } from '../../../src/shared/text/index.js';
 
 const hosts = new Map([
   ['node1', 'docker01'],
@@ -10,18 +11,29 @@ const hosts = new Map([
 const both = namesOr(['node1', 'node2'], msg`many`);
 
 it.each([
-  [msg`${'node1'} is not a voter`, 'docker01 is not a voter'],
-  [msg`${'other'} is stopped`, 'other is stopped'],
-  [msg`${'node1'} is stopped`, 'the agent on docker01 is stopped'],
-  [msg`no leader: ${msg`${both} are stopped`}`, 'no leader: the agents on docker01 and docker02 are stopped'],
-  [msg`${'db'} on ${'db'} is in maintenance`, 'db on docker03 is in maintenance'],
-  [msg`container ${'node1'} on ${'node1'}`, 'container node1 on docker01'],
+  [msg`${asNode('node1')} is not a voter`, 'docker01 is not a voter'],
+  [msg`${asAgent('other')} is stopped`, 'other is stopped'],
+  [msg`${asAgent('node1')} is stopped`, 'the agent on docker01 is stopped'],
+  [
+    msg`no leader: ${msg`${asAgent(both)} are stopped`}`,
+    'no leader: the agents on docker01 and docker02 are stopped',
+  ],
+  [msg`${asAgent(msg`${4} agents`)} are stopped`, '4 agents are stopped'],
+  [msg`${'db'} on ${asNode('db')} is in maintenance`, 'db on docker03 is in maintenance'],
+  [msg`container ${'node1'} on ${asNode('node1')}`, 'container node1 on docker01'],
   [msg`the check “${'node1'}” says ${'node1 is slow'}`, 'the check “node1” says node1 is slow'],
-  [msg`run \`ping ${'node1'}\` on ${'node2'}`, 'run `ping node1` on docker02'],
+  [msg`run \`ping ${'node1'}\` on ${asNode(['node1', 'node2'])}`, 'run `ping node1` on docker01, docker02'],
   [msg`run consul force-leave ${'node1'}`, 'run consul force-leave node1'],
   [msg`rotate${suggest('app-rotate', 'node1')}`, 'rotate (raftyard app rotate FILE node1)'],
 ])('names only the nodes by their hosts in: %s', (message, expected) => {
-  expect(english(byHost(message, hosts, (name) => name === 'db'))).toBe(expected);
+  expect(english(byHost(structuredClone(message), hosts))).toBe(expected);
+});
+
+it('keeps the names of nodes for scripts', () => {
+  expect(JSON.parse(toJson({ message: msg`${asAgent('node1')} and ${asNode(['node2'])}` }))).toEqual({
+    message: 'node1 and node2',
+    values: ['node1', ['node2']],
+  });
 });
 
 it('keeps the service and the datacenters of an event', () => {

@@ -9,7 +9,7 @@ import type { ErrorEnvelope } from '../../../src/shared/errors.js';
 import { type LiveProblemCode, problem, REMEDIES, type Remedy } from '../../../src/shared/live/index.js';
 import { ownRemedies } from '../../../src/shared/live/remedies.js';
 import { failedLogin } from '../../../src/shared/plan/checks/types.js';
-import { english, type Message, msg, suggest } from '../../../src/shared/text/index.js';
+import { english, keepCase, type Message, msg, suggest } from '../../../src/shared/text/index.js';
 import { healthy, liveStateOf, withFound } from '../live/fixture.js';
 
 const CODES = Object.keys(REMEDIES) as LiveProblemCode[];
@@ -89,5 +89,5 @@ it('capitalizes a problem unless it begins with a name', () => {
   const shown = (text: Message): string => asSentence(text, english(text));
   expect(shown(msg`${msg`the disk is full`}: ${'0 GiB'}`)).toBe('The disk is full: 0 GiB');
   expect(shown(msg`${'node1'} is stopped`)).toBe('node1 is stopped');
-  expect(shown(msg`sshd refuses it`)).toBe('sshd refuses it');
+  expect(shown(keepCase(msg`sshd refuses it`))).toBe('sshd refuses it');
 });

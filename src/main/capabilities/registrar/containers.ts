@@ -22,7 +22,7 @@ import type {
 import { OWN_LABELS } from '../../../shared/desired/own-containers.js';
 import { toEnvelope } from '../../../shared/errors.js';
 import { visibleIn } from '../../../shared/reading.js';
-import { msg, type Text } from '../../../shared/text/index.js';
+import { asNode, msg, type Text } from '../../../shared/text/index.js';
 import { type allNodes, locateNode } from '../../../shared/topology/index.js';
 import type { Node, Topology } from '../../../shared/topology/types.js';
 import { defined } from '../../../shared/values/defined.js';
@@ -184,7 +184,7 @@ async function onHost(
   ]);
   const problem =
     'message' in answer
-      ? msg`the agent of ${node.name} does not respond: ${answer.message}`
+      ? msg`the agent of ${asNode(node.name)} does not respond: ${answer.message}`
       : health === undefined || health.state === 'running'
         ? answer.unread
         : health.problem;

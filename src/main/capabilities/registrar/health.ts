@@ -17,7 +17,7 @@ import {
 } from '../../../shared/capabilities/registrar/labels/status.js';
 import { failureAdvice } from '../../../shared/live/container-advice.js';
 import { type LiveProblem, problem } from '../../../shared/live/index.js';
-import { type Message, msg, suggest } from '../../../shared/text/index.js';
+import { asNode, type Message, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { NodeLocation } from '../../engine/agents/servers.js';
 import { orNull } from '../../host/docker/errors.js';
@@ -71,12 +71,15 @@ export async function registrarHealth(
   const abortSignal = AbortSignal.timeout(TIMEOUT_MS);
   const info = await orNull(docker.getContainer(registrarName(id)).inspect({ abortSignal }));
   if (info?.Config.Labels?.[REGISTRAR_LABEL] !== id)
-    return { state: 'missing', problem: msg`${node} has no registrar: its containers are not registered` };
+    return {
+      state: 'missing',
+      problem: msg`${asNode(node)} has no registrar: its containers are not registered`,
+    };
   const { Running, Restarting, Paused, StartedAt } = info.State;
   if (!Running || Restarting || Paused)
     return {
       state: 'stopped',
-      problem: msg`the registrar of ${node} is not running: container changes no longer reach the catalog`,
+      problem: msg`the registrar of ${asNode(node)} is not running: container changes no longer reach the catalog`,
     };
   const [status, clock] = await Promise.all([
     lastStatus(topology, connection),

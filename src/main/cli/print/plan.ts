@@ -139,7 +139,7 @@ function checkLines(checks: readonly HostCheck[], style: Style): string[] {
 }
 
 /** Returns the warnings and blockers of the host checks, except those that the plan reports itself. */
-export function furtherIssues(checks: readonly HostCheck[], plan: Plan, { say }: Style): ShownIssue[] {
+export function furtherIssues(checks: readonly HostCheck[], plan: Plan): ShownIssue[] {
   // The checks judge a host for an apply, which an imported cluster cannot have.
   if (plan.issues.some(({ code }) => code === 'not-managed')) return [];
   const byHost = groupBy(plan.issues, ({ host = '' }) => host);
@@ -151,7 +151,6 @@ export function furtherIssues(checks: readonly HostCheck[], plan: Plan, { say }:
     const isStopped =
       blockingIssues({ issues }).length > 0 || issues.some(({ code }) => code === 'host-unreachable');
     if (severity === 'blocker' && isStopped) return [];
-    if (issues.some((issue) => say(issue.message).includes(say(message)))) return [];
     return {
       ...found,
       // An unreachable host that the plan does not mention has no node, and blocks nothing.
@@ -170,7 +169,7 @@ function shortIssues({ plan, request }: Shown, style: Style, { checks = [], note
   // Without a hint, this note is about a difference that has no effect.
   const isDetail = ({ code, hint }: ShownIssue): boolean =>
     hasChanges && code === 'at-next-re-creation' && hint === undefined;
-  const issues = [...furtherIssues(checks, plan, style), ...issuesToShow(plan, request)].filter(
+  const issues = [...furtherIssues(checks, plan), ...issuesToShow(plan, request)].filter(
     (issue) => issue.severity !== 'note' || !(isBlocked || isDetail(issue) || noted?.has(keyOf(issue))),
   );
   for (const issue of issues) noted?.add(keyOf(issue));

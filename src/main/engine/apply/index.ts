@@ -4,6 +4,7 @@ import { hooks } from '../../../shared/capabilities/contract/index.js';
 import { RETRY_INTERVAL_SECONDS } from '../../../shared/consul/index.js';
 import type { RaftyardError } from '../../../shared/errors.js';
 import { stepWith } from '../../../shared/plan/builder.js';
+import { repeating } from '../../../shared/plan/issue-text.js';
 import { completedBy, isCritical } from '../../../shared/plan/open-work/rules.js';
 import { hostsAtOnce } from '../../../shared/plan/scale.js';
 import { runsServer } from '../../../shared/plan/server-data.js';
@@ -249,12 +250,12 @@ export async function applyPlan(
       ...(clock.notes ?? []),
       ...plan.issues.flatMap(({ code, host = '', message, hint = '' }) =>
         ['engine-restart-deferred', 'resolver-kept', 'private-kept'].includes(code)
-          ? [msg`${host}: ${msg`${message}. ${hint}`}`]
+          ? [repeating(code, msg`${host}: ${msg`${message}. ${hint}`}`)]
           : [],
       ),
       ...plan.issues.flatMap(({ code, message, hint = '' }) =>
         ['dns-opt-in', 'data-lost', 'not-restored'].includes(code) && ended.result === 'done'
-          ? [msg`${message}. ${hint}`]
+          ? [repeating(code, msg`${message}. ${hint}`)]
           : [],
       ),
     ];

@@ -61,7 +61,7 @@ export interface RunSite extends Site {
 }
 
 export type Outcome = Pick<NonNullable<NamedRun['end']>, 'result' | 'changed'> &
-  Pick<NamedRun, 'request'> & {
+  Pick<NamedRun, 'request' | 'deployment'> & {
     /** What becomes of the open record. By default, only a run that is done closes it. */
     readonly work?: WorkEnd;
   };

@@ -3,7 +3,9 @@
 import { RaftyardError } from '../../../shared/errors.js';
 import { differenceOf } from '../../../shared/plan/difference.js';
 import { blockingIssues, needsName, outlineOf, sharedMachines } from '../../../shared/plan/index.js';
+import { repeating } from '../../../shared/plan/issue-text.js';
 import { serverHosts } from '../../../shared/plan/lineage/find.js';
+import { isNewCluster } from '../../../shared/plan/request/notes.js';
 import { changesHost } from '../../../shared/plan/step-kinds.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { doneTitles } from '../../../shared/run/history.js';
@@ -51,7 +53,7 @@ function refuseBlocked(plan: Plan): void {
   const more = others.length;
   throw new RaftyardError(
     first.severity === 'conflict' ? 'conflict' : 'blocked',
-    more === 0 ? first.message : msg`${first.message} (and ${more} more)`,
+    repeating(first.code, more === 0 ? first.message : msg`${first.message} (and ${more} more)`),
     { host: first.host, hint: first.hint },
   );
 }
@@ -181,7 +183,9 @@ export function planOperation<Planned extends RunnablePlan>(
         result,
         changed,
         ...(summary && definition.isFinished?.(summary) && { work: 'finished' }),
-        ...(result === 'done' && changed > 0 && request && { request: request.title }),
+        ...(result === 'done' &&
+          changed > 0 &&
+          request && { request: request.title, ...(isNewCluster(request) && { deployment: true }) }),
       };
     },
     finish: (summary, pending, { planned, recorder }, site) => {

@@ -112,10 +112,11 @@ export class RunRecord implements RunHistory {
     if (failure !== undefined) throw failure.error;
   }
 
-  async #storeResult({ request, ...result }: Omit<Outcome, 'work'>): Promise<NamedRun> {
+  async #storeResult({ request, deployment, ...result }: Omit<Outcome, 'work'>): Promise<NamedRun> {
     const run = {
       ...this.#run,
       ...(request && { request }),
+      ...(deployment && { deployment }),
       end: { at: new Date().toISOString(), ...result },
     };
     if (this.#hasStarted) this.journal.run(run);

@@ -18,6 +18,7 @@ const pastRun = z.object({
   what: z.array(text).max(10),
   titles: z.array(messageSchema).max(10).exactOptional(),
   request: messageSchema.exactOptional(),
+  deployment: z.literal(true).exactOptional(),
   mainStep: text.exactOptional(),
   agents: z.number().exactOptional(),
   end: z

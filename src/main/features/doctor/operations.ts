@@ -4,7 +4,7 @@ import { accessSync, constants, existsSync, statfsSync, statSync } from 'node:fs
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import type { Prerequisite } from '../../../shared/ipc/doctor.js';
-import { msg, sizeText } from '../../../shared/text/index.js';
+import { keepCase, msg, sizeText } from '../../../shared/text/index.js';
 import { localDocker } from '../../host/index.js';
 import { raftyardHome } from '../../store/paths.js';
 
@@ -46,7 +46,7 @@ const CHECKS: Readonly<Record<string, (caller: Caller) => Promise<Finding | null
     if (version !== null) return { state: 'ok', message: version };
     return {
       state: 'warning',
-      message: msg`ssh is not installed`,
+      message: keepCase(msg`ssh is not installed`),
       hint: msg`Install the OpenSSH client if you log in with certificates, security keys or ProxyCommand. Other methods do not need it.`,
     };
   },

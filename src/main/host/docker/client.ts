@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 import type Docker from 'dockerode';
 import { RaftyardError } from '../../../shared/errors.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
-import { msg } from '../../../shared/text/index.js';
+import { keepCase, msg } from '../../../shared/text/index.js';
 import { inTime } from '../../lib/wait.js';
 import { PooledAgent } from '../ssh/pooled-agent.js';
 import type { ExecResult } from '../types.js';
@@ -90,7 +90,9 @@ exit 0`;
 const socketNotForwarded = ({ host, user }: DockerTransports): RaftyardError =>
   new RaftyardError(
     'docker-denied',
-    msg`sshd does not forward Docker’s socket for ${user}, and the host has no \`docker\` program of version 18.09 or later to use instead`,
+    keepCase(
+      msg`sshd does not forward Docker’s socket for ${user}, and the host has no \`docker\` program of version 18.09 or later to use instead`,
+    ),
     {
       host,
       hint: msg`Install Docker 18.09 or later. Otherwise, allow AllowTcpForwarding and AllowStreamLocalForwarding in sshd_config, and log in as a user who can open ${DOCKER_SOCKET}. OpenSSH 7.4, as on CentOS 7, always refuses root.`,

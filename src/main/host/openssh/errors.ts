@@ -1,6 +1,6 @@
 /** Derives login errors from the output of `ssh`, whose exit code is 255 for all of them. */
 import { type ErrorCode, RaftyardError } from '../../../shared/errors.js';
-import { type Message, msg, type Text } from '../../../shared/text/index.js';
+import { keepCase, type Message, msg, type Text } from '../../../shared/text/index.js';
 import type { Host } from '../../../shared/topology/types.js';
 import { socketReason } from '../reasons.js';
 import { destinationText, notSshError } from '../ssh/dial-errors.js';
@@ -66,7 +66,7 @@ export function loginError(
   const code = row?.code ?? 'host-unreachable';
   if (hello !== '' && row?.socket === 'ECONNRESET')
     return notSshError(host, destinationText(host), hello, new Error(lines.join('\n')));
-  const text: Text = line === '' ? msg`ssh exited without output` : line;
+  const text: Text = line === '' ? keepCase(msg`ssh exited without output`) : line;
   if (code === 'auth-failed')
     return new RaftyardError(code, msg`${host.ssh.user} could not log in: ${text}`, {
       host: host.name,

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { userInfo } from 'node:os';
 import { promisify } from 'node:util';
 import { RaftyardError } from '../../../shared/errors.js';
-import { type Message, msg } from '../../../shared/text/index.js';
+import { keepCase, type Message, msg } from '../../../shared/text/index.js';
 import type { Host } from '../../../shared/topology/types.js';
 import type { SshClient } from '../ssh/client.js';
 import { settingsArguments, unsafeName } from './arguments.js';
@@ -87,7 +87,7 @@ export class OpenSsh {
     } catch (cause) {
       const { code, stderr = '' } = cause as { readonly code?: unknown; readonly stderr?: string };
       if (code === 'ENOENT')
-        throw new RaftyardError('host-unreachable', msg`ssh is not installed on this computer`, {
+        throw new RaftyardError('host-unreachable', keepCase(msg`ssh is not installed on this computer`), {
           host: host.name,
           hint: msg`Install the OpenSSH client, or use the built-in client (ssh.client: builtin).`,
           cause,

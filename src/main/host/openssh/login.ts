@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { dirname } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { RaftyardError } from '../../../shared/errors.js';
-import { msg } from '../../../shared/text/index.js';
+import { keepCase, msg } from '../../../shared/text/index.js';
 import type { Host } from '../../../shared/topology/types.js';
 import { stopIfAborted } from '../../lib/wait.js';
 import type { SshClient } from '../ssh/client.js';
@@ -193,7 +193,7 @@ class Login {
 
   #notShared(cause: unknown): RaftyardError {
     const reason = cause instanceof Error ? cause.message : String(cause);
-    return new RaftyardError('host-unreachable', msg`ssh connection sharing failed: ${reason}`, {
+    return new RaftyardError('host-unreachable', keepCase(msg`ssh connection sharing failed: ${reason}`), {
       host: this.host.name,
       hint: msg`Raftyard needs OpenSSH 7.4 or later on this computer.`,
       cause,

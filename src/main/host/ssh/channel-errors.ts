@@ -1,6 +1,6 @@
 /** Says why sshd did not open a channel. */
 import { RaftyardError } from '../../../shared/errors.js';
-import { msg } from '../../../shared/text/index.js';
+import { keepCase, msg } from '../../../shared/text/index.js';
 
 /** The reasons of RFC 4254, section 5.1. */
 const PROHIBITED = 1;
@@ -27,7 +27,7 @@ export function channelError(host: string, cause: unknown, place?: string): Raft
   if (place !== undefined && isUnexplained(cause))
     return new RaftyardError(
       'forwarding-refused',
-      msg`sshd cannot connect to ${place}, and gives no reason`,
+      keepCase(msg`sshd cannot connect to ${place}, and gives no reason`),
       {
         host,
         hint: UNEXPLAINED_HINT,

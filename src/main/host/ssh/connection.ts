@@ -7,7 +7,7 @@ import type Docker from 'dockerode';
 import PQueue from 'p-queue';
 import { RaftyardError } from '../../../shared/errors.js';
 import { flushFile } from '../../../shared/shell/flush.js';
-import { type Message, msg, type Text } from '../../../shared/text/index.js';
+import { keepCase, type Message, msg, type Text } from '../../../shared/text/index.js';
 import type { Host } from '../../../shared/topology/types.js';
 import { endpoint } from '../../../shared/values/index.js';
 import { sha256 } from '../../lib/sha256.js';
@@ -213,14 +213,17 @@ export class SshConnection implements HostConnection {
       });
     if (terminal.terminal === true && (silent.code === 127 || wantsTerminal(silent.stderr)))
       throw deny(
-        msg`sudo requires a terminal (requiretty), and the \`script\` program that provides one is not installed on the host`,
+        keepCase(
+          msg`sudo requires a terminal (requiretty), and the \`script\` program that provides one is not installed on the host`,
+        ),
       );
-    if (/not found|no such file/i.test(silent.stderr)) throw deny(msg`sudo is not installed on this host`);
+    if (/not found|no such file/i.test(silent.stderr))
+      throw deny(keepCase(msg`sudo is not installed on this host`));
     const password = wantsPassword(silent.stderr)
       ? await this.secrets.get(
           this.host,
           'sudo-password',
-          msg`sudo password for ${this.user}@${this.host.name}`,
+          keepCase(msg`sudo password for ${this.user}@${this.host.name}`),
         )
       : null;
     if (password === null) throw deny(msg`${this.user} cannot use sudo without a password`);

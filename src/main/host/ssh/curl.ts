@@ -1,5 +1,5 @@
 import { RaftyardError } from '../../../shared/errors.js';
-import { msg } from '../../../shared/text/index.js';
+import { keepCase, msg } from '../../../shared/text/index.js';
 import { endpoint } from '../../../shared/values/index.js';
 import { curlConfig } from '../curl-config.js';
 import { parseHttp } from '../parse-http.js';
@@ -52,7 +52,7 @@ export async function curlRequest(
   if (result.code === 127)
     throw new RaftyardError(
       'forwarding-refused',
-      msg`sshd does not allow TCP forwarding, and curl is not installed on the host`,
+      keepCase(msg`sshd does not allow TCP forwarding, and curl is not installed on the host`),
       {
         host,
         hint: msg`Allow TCP forwarding in sshd_config (AllowTcpForwarding yes), or install curl.`,

@@ -1,6 +1,6 @@
 /** Explains a failed login: the error, its location, and the next step. */
 import { RaftyardError } from '../../../shared/errors.js';
-import { type Message, msg, type Text } from '../../../shared/text/index.js';
+import { keepCase, type Message, msg, type Text } from '../../../shared/text/index.js';
 import type { Host } from '../../../shared/topology/types.js';
 import { socketReason } from '../reasons.js';
 import type { Offer } from './algorithms.js';
@@ -79,7 +79,9 @@ export function notSshError(host: Host, place: Message, text: string, cause: Err
     msg`${place}: the server sent "${text}" and closed the connection`,
     {
       host: host.name,
-      hint: msg`sshd refuses connections after failed logins (PerSourcePenalties) and during too many concurrent logins (MaxStartups). Wait a few minutes and check its log. If the message is from another program, check the port.`,
+      hint: keepCase(
+        msg`sshd refuses connections after failed logins (PerSourcePenalties) and during too many concurrent logins (MaxStartups). Wait a few minutes and check its log. If the message is from another program, check the port.`,
+      ),
       retryable: true,
       cause: new HungUp(text, cause),
     },

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { oneLine } from '../../../shared/clean.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { msg } from '../../../shared/text/index.js';
+import { keepCase, msg } from '../../../shared/text/index.js';
 import type { ExecOptions, ExecResult } from '../types.js';
 import type { SshChannel, SshClient } from './client.js';
 import { accessBy, type Elevation, elevated } from './elevation.js';
@@ -179,7 +179,7 @@ export async function runCommand(
         ? new PromptWatch(marks.prompt, (again) => {
             if (again) {
               finish(
-                new RaftyardError('sudo-denied', msg`sudo did not accept the password`, {
+                new RaftyardError('sudo-denied', keepCase(msg`sudo did not accept the password`), {
                   host,
                   hint: msg`Check the sudo password.`,
                 }),

@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream';
 import { oneLine } from '../../../shared/clean.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { commandLine } from '../../../shared/shell/quote.js';
-import { msg } from '../../../shared/text/index.js';
+import { keepCase, msg } from '../../../shared/text/index.js';
 import { endpoint } from '../../../shared/values/index.js';
 import { inTime } from '../../lib/wait.js';
 import type { SshClient } from './client.js';
@@ -32,7 +32,9 @@ function relayError(host: string, place: string, stderr: string): RaftyardError 
   if (reason === undefined)
     return new RaftyardError(
       'forwarding-refused',
-      msg`sshd does not allow TCP forwarding, and bash cannot relay the connection: ${oneLine(stderr) || msg`no response`}`,
+      keepCase(
+        msg`sshd does not allow TCP forwarding, and bash cannot relay the connection: ${oneLine(stderr) || msg`no response`}`,
+      ),
       { host, hint: msg`Allow TCP forwarding in sshd_config (AllowTcpForwarding yes), or install bash.` },
     );
   return new RaftyardError(

@@ -1,7 +1,7 @@
 /** Opens the sessions in which commands run; on a distant, busy connection ahead of need. */
 import { RaftyardError } from '../../../shared/errors.js';
 import { oncePer } from '../../../shared/memo.js';
-import { msg } from '../../../shared/text/index.js';
+import { keepCase, msg } from '../../../shared/text/index.js';
 import { pause } from '../../lib/wait.js';
 import type { SshChannel, SshClient } from './client.js';
 
@@ -88,7 +88,7 @@ class Sessions {
             retryable: true,
             cause,
             ...(isSessionLimit(cause)
-              ? { hint: msg`sshd allows too few sessions: raise MaxSessions in sshd_config.` }
+              ? { hint: keepCase(msg`sshd allows too few sessions: raise MaxSessions in sshd_config.`) }
               : {}),
           },
         );

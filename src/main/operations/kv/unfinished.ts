@@ -38,12 +38,12 @@ function folderOf({ topology: { id }, datacenter }: Keys): string {
   );
 }
 
-/** Requesting the same operation again continues it. */
+/** Returns the ID that an operation has while it is unfinished. Requesting the same operation again continues it. */
+export const unfinishedId = (operation: KeyOperation): string =>
+  sha256(Buffer.from(JSON.stringify(keyOperation.parse(operation)))).slice(0, 12);
+
 const fileOf = (keys: Keys, operation: KeyOperation): string =>
-  join(
-    folderOf(keys),
-    `${sha256(Buffer.from(JSON.stringify(keyOperation.parse(operation)))).slice(0, 12)}.json`,
-  );
+  join(folderOf(keys), `${unfinishedId(operation)}.json`);
 
 export const isUnfinished = (keys: Keys, operation: KeyOperation): boolean =>
   existsSync(fileOf(keys, operation));

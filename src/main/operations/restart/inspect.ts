@@ -7,7 +7,7 @@ import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { Place } from '../../../shared/operations/restart/scope.js';
 import type { Restartable } from '../../../shared/plan/operation-data/restart.js';
-import { type Message, msg } from '../../../shared/text/index.js';
+import { keepCase, type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { isOwn, namedContainer, ownContainer } from '../../engine/agents/own-container.js';
 import { dockerError } from '../../host/docker/errors.js';
@@ -55,7 +55,7 @@ async function validVersion(...[connection, command]: Parameters<typeof validate
 async function ofUnit(connection: HostConnection, place: Place, name: string): Promise<Inspected> {
   const [unit, { processes }] = await Promise.all([readUnit(connection, name), agentProcesses(connection)]);
   if (unit.LoadState !== 'loaded')
-    throw refusal(connection, msg`systemd cannot load ${name} (${unit.LoadState})`, CORRECT);
+    throw refusal(connection, keepCase(msg`systemd cannot load ${name} (${unit.LoadState})`), CORRECT);
   if (unit.NeedDaemonReload === 'yes')
     throw refusal(
       connection,

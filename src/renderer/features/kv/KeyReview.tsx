@@ -50,7 +50,7 @@ export function KeyReview({ datacenter, request, plan, error, writing, ...on }: 
   const [failedPlan, setFailedPlan] = useState<string>();
   const failed = plan !== null && plan.id === failedPlan;
   const rest = useUnfinished(datacenter).data?.find(
-    ({ title }) => failed && request.kind !== 'resume' && english(title) === english(plan.title),
+    ({ id }) => failed && request.kind !== 'resume' && id === plan.unfinishedId,
   );
   const broken = useMemo(
     () =>

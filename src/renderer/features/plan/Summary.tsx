@@ -4,11 +4,12 @@ import { optInHostsOf } from '../../../shared/capabilities/dns/plan/opt-in-hosts
 import { firstService } from '../../../shared/capabilities/registrar/labels/first-service.js';
 import type { ErrorEnvelope } from '../../../shared/errors.js';
 import type { PlanView } from '../../../shared/ipc/index.js';
+import { repeatedIssue } from '../../../shared/plan/issue-text.js';
 import { applicationWarnings, verifiedLine } from '../../../shared/run/applications.js';
 import { causesOf, hostStates, NOT_STARTED, RETRY_HINT } from '../../../shared/run/causes.js';
 import type { ApplySummary } from '../../../shared/run/types.js';
 import { pendingLines } from '../../../shared/settled/pending.js';
-import { durationText, english, msg, nameList } from '../../../shared/text/index.js';
+import { durationText, msg, nameList } from '../../../shared/text/index.js';
 import { planGoingBack } from '../../commands/commands.js';
 import { runDisplayedPlan } from '../../commands/plan-action.js';
 import { useSay } from '../../i18n/index.js';
@@ -66,9 +67,8 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
     good && topology && isFirstPlan(view) ? firstService(topology, optInHostsOf(plan), view.examplePort) : [];
   const example = useExample(commands.length > 0 ? topology : undefined);
   // The commands already show how a container opts in.
-  const shown = plan.issues.filter(({ code }) => code === 'dns-opt-in' && commands.length > 0);
   const notes = summary.notes?.filter(
-    (note) => !shown.some(({ message }) => english(note).startsWith(english(message))),
+    (note) => commands.length === 0 || repeatedIssue(note) !== 'dns-opt-in',
   );
   const buttons = (
     <>

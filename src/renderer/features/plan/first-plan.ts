@@ -43,12 +43,11 @@ export function hostLines(plan: Plan): HostLine[] {
 }
 
 /** Returns one sentence for a confirmation that the defaults of a new document cause; undefined for any other issue. */
-export function permissionText({ code, hint }: PlanIssue): Message | undefined {
+export function permissionText({ code, anyName }: PlanIssue): Message | undefined {
   if (code === 'snapshot-token')
     return msg`The servers store snapshots and a token that give full access to the cluster.`;
   if (code !== 'registrar-socket') return undefined;
-  // The hint advises to limit the names.
-  return hint === undefined
+  return anyName === undefined
     ? msg`Raftyard’s registrar gets root access to each host.`
     : msg`Raftyard’s registrar gets root access to each host, and any container may claim any service name.`;
 }

@@ -1,5 +1,5 @@
 /** The codes of faults of agents and servers. */
-import { msg } from '../../text/index.js';
+import { keepCase, msg } from '../../text/index.js';
 import { entry, faultOrRisk } from './entry.js';
 
 /** Why an agent does not run. */
@@ -74,7 +74,7 @@ export const START_CODES = {
     'Error starting agent',
   ),
   'start-timeout': entry(
-    msg`systemd stops an agent that never reports its start`,
+    keepCase(msg`systemd stops an agent that never reports its start`),
     msg`Set Type=simple in its unit. With Type=notify, Consul reports its start only after it has joined another agent.`,
     'start operation timed out. Terminating',
     'Job for consul.service failed because a timeout was exceeded',

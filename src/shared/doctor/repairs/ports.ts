@@ -2,7 +2,8 @@
 import { rulesAgainst } from '../../probes/reach.js';
 import { type FirewallRule, firewallRules, openCommands } from '../../shell/firewall.js';
 import { insertShown } from '../../shell/packet-filter.js';
-import { english, msg } from '../../text/index.js';
+import { msg } from '../../text/index.js';
+import { hasKind } from '../../text/kinds.js';
 import { isIpAddress, isLoopback } from '../../values/index.js';
 import { line } from './commands.js';
 import { byCommands, byOperation, type HostAgent, type Repairer, type Site } from './site.js';
@@ -74,10 +75,10 @@ export const openPorts: Repairer = (site) => {
   const sides = site.faulty.map((agent) => {
     const sends = links.some(({ from }) => from === agent.node);
     const receives = !sends || links.some(({ to }) => to === agent.node);
-    const { firewall, denials = [] } = site.hostFacts(agent.host) ?? {};
+    const { firewall } = site.hostFacts(agent.host) ?? {};
     // Unless told otherwise, firewalld and ufw filter only what comes in. Neither overrides a rule that was added beside it.
-    const hasOwnRule = denials.some((rule) =>
-      site.finding.evidence.some(({ text }) => english(text).endsWith(rule.text)),
+    const hasOwnRule = site.finding.evidence.some(
+      ({ host, text }) => host === agent.host && hasKind(text, 'firewall-rule'),
     );
     return { agent, sends, receives, firewall: receives && !hasOwnRule ? firewall : undefined };
   });

@@ -2,7 +2,7 @@
 import { isStopped } from '../../live/deployed.js';
 import { verdictsOf } from '../../live/names/index.js';
 import type { LiveNode, LiveProblem, LiveProblemCode } from '../../live/types.js';
-import { type Message, msg, namesOr, plural } from '../../text/index.js';
+import { asAgent, asNode, type Message, msg, namesOr, plural } from '../../text/index.js';
 import type { FaultCode } from '../codes.js';
 import { hasOutage, type LiveCase, openProblems } from './case.js';
 
@@ -26,9 +26,8 @@ export interface Down {
 export const isCutOff = ({ code }: { readonly code: string }): boolean =>
   code === 'host-unreachable' || code === 'docker-unavailable';
 
-/** The hint of an agent's problem comes from an error in its log. */
-function codeOf(node: LiveNode, { code, hint }: LiveProblem): FaultCode {
-  if (isStopped(node)) return hint === undefined ? 'agent-stopped' : 'agent-crashed';
+function codeOf(node: LiveNode, { code, diagnosed }: LiveProblem): FaultCode {
+  if (isStopped(node)) return diagnosed ? 'agent-crashed' : 'agent-stopped';
   if (node.container === 'missing') return 'no-agent';
   if (node.container === 'restarting') return 'agent-crashed';
   return code === 'node-failed' ? 'member-failed' : 'unexplained';
@@ -102,18 +101,18 @@ export function downText(down: readonly Down[]): Message {
   if (wiped.length === count)
     return plural(
       count,
-      msg`${names} is down, and its data is gone`,
-      msg`${names} are down, and their data is gone`,
+      msg`${asAgent(names)} is down, and its data is gone`,
+      msg`${asAgent(names)} are down, and their data is gone`,
     );
   if (wiped.length > 0)
-    return msg`${names} are down, and the data of ${namesOr(wiped, msg`${wiped.length} agents`)} is gone`;
+    return msg`${asAgent(names)} are down, and the data of ${asNode(namesOr(wiped, msg`${wiped.length} agents`))} is gone`;
   if (all('member-failed'))
     return plural(
       count,
-      msg`${names} has failed: its agent is down, or cut off from the others`,
-      msg`${names} have failed: their agents are down, or cut off from the others`,
+      msg`${asNode(names)} has failed: its agent is down, or cut off from the others`,
+      msg`${asNode(names)} have failed: their agents are down, or cut off from the others`,
     );
   return all('agent-stopped')
-    ? plural(count, msg`${names} is stopped`, msg`${names} are stopped`)
-    : plural(count, msg`${names} is down`, msg`${names} are down`);
+    ? plural(count, msg`${asAgent(names)} is stopped`, msg`${asAgent(names)} are stopped`)
+    : plural(count, msg`${asAgent(names)} is down`, msg`${asAgent(names)} are down`);
 }

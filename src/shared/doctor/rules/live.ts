@@ -3,7 +3,7 @@
 import { groupBy } from '../../group-by.js';
 import { LEADERLESS } from '../../live/status.js';
 import type { LiveProblem, LiveProblemCode } from '../../live/types.js';
-import { causeOf, type Message, msg, namesOr } from '../../text/index.js';
+import { asNode, causeOf, type Message, msg, namesOr } from '../../text/index.js';
 import { CODES, type FindingCode } from '../codes.js';
 import {
   type Cause,
@@ -164,7 +164,7 @@ const failingChecks: CauseRule<LiveCase> = (c) => {
   return [...groups.values()].map((checks) => {
     const [{ service, hint }] = checks;
     const [own, nodes] = [new Set(checks), [...new Set(checks.map(({ node = '' }) => node))]];
-    const where = namesOr(nodes, msg`${nodes.length} nodes`);
+    const where = asNode(namesOr(nodes, msg`${nodes.length} nodes`));
     return {
       ...shownIn(c, checks),
       ...placeOfNodes(nodes),

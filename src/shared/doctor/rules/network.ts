@@ -6,6 +6,7 @@ import type { PortTest } from '../../live/inspection.js';
 import { privatePortText, rulesAgainst } from '../../probes/reach.js';
 import { visibleIn } from '../../reading.js';
 import { type Message, msg, suggest } from '../../text/index.js';
+import { asKind } from '../../text/kinds.js';
 import {
   addressOf,
   endpoint,
@@ -130,7 +131,7 @@ const blockedInLan: CauseRule = (c) =>
         ...testsSeen(c, links),
         ...[...new Set(links.flatMap(({ rule }) => rule ?? []))]
           .slice(0, SHOWN)
-          .map((rule) => saw(agent, `iptables ${rule}`)),
+          .map((rule) => saw(agent, asKind('firewall-rule', `iptables ${rule}`))),
         ...(kept?.keptBy ? [saw(agent, privatePortText(agent.host, kept.port, kept.keptBy))] : []),
         ...(firewall && incoming.length > 0 ? [saw(agent, msg`${firewall} is active`)] : []),
       ],

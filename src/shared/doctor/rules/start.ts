@@ -5,7 +5,7 @@ import type { LogEntry } from '../../live/inspection.js';
 import { isAboutList } from '../../live/problems.js';
 import { isDiskFull, lacksInodes } from '../../probes/disk.js';
 import { visibleIn } from '../../reading.js';
-import { type Message, msg } from '../../text/index.js';
+import { keepCase, type Message, msg } from '../../text/index.js';
 import { addressOf, parseEndpoint } from '../../values/index.js';
 import type { Observation } from '../types.js';
 import {
@@ -233,7 +233,9 @@ function neverReady(c: Case, agent: Agent): Cause | undefined {
   const line = visibleIn(agent.seen.log)?.findLast(({ text }) => text.includes('start operation timed out'));
   return atAgent(c, agent, {
     code: 'start-timeout',
-    message: msg`systemd stops ${node} after its start timeout: an agent that joins nobody never reports its start`,
+    message: keepCase(
+      msg`systemd stops ${node} after its start timeout: an agent that joins nobody never reports its start`,
+    ),
     evidence: [
       saw(agent, msg`${runtime.unit ?? node} has Type=notify, and the agent has no retry_join`),
       ...(line ? [observed(agent.host, line.at, line.text)] : []),

@@ -1,7 +1,7 @@
 /** Rules on an unfinished adoption, and on files that other programs still write after one. */
 import { FINISH_ADOPTION, unfinishedAdoption } from '../../plan/adopted/unfinished.js';
 import { visibleIn } from '../../reading.js';
-import { msg } from '../../text/index.js';
+import { asNode, msg } from '../../text/index.js';
 import { problem } from '../problems.js';
 import { type Cluster, eachHost, rule, wholeCluster } from './rule.js';
 
@@ -45,30 +45,35 @@ export const ADOPTED_RULES = [
           problem(
             'certificate-expired',
             ofNode,
-            msg`the CA certificate on ${node} expired at ${caEnds}: the agents reject each other's TLS connections`,
+            msg`the CA certificate on ${asNode(node)} expired at ${caEnds}: the agents reject each other's TLS connections`,
             hint,
           ),
         isPast(ends)
           ? problem(
               'certificate-expired',
               ofNode,
-              msg`${node} serves a certificate that expired at ${ends}: other agents reject its TLS connections`,
+              msg`${asNode(node)} serves a certificate that expired at ${ends}: other agents reject its TLS connections`,
               hint,
             )
           : due &&
-            problem('certificate-ends', ofNode, msg`the certificate of ${node} expires at ${ends}`, hint),
+            problem(
+              'certificate-ends',
+              ofNode,
+              msg`the certificate of ${asNode(node)} expires at ${ends}`,
+              hint,
+            ),
         unreadable.length > 0
           ? problem(
               'certificate-not-loaded',
               ofNode,
-              msg`${node} cannot read ${unreadable}, and would not start again`,
+              msg`${asNode(node)} cannot read ${unreadable}, and would not start again`,
               msg`Restore the files, or correct their permissions, runtime.user or runtime.mounts. If a mounted directory was replaced, restart the node.`,
             )
           : outdated &&
             problem(
               'certificate-not-loaded',
               ofNode,
-              msg`${node} has not loaded the renewed ${path}, and serves a certificate that expires at ${ends}`,
+              msg`${asNode(node)} has not loaded the renewed ${path}, and serves a certificate that expires at ${ends}`,
               hint,
             ),
       ];

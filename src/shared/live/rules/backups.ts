@@ -1,7 +1,7 @@
 /** Rules on the age of snapshots. */
 import { mapReading, unavailable, visibleIn } from '../../reading.js';
 import { isTooOld } from '../../snapshots/index.js';
-import { msg, suggest } from '../../text/index.js';
+import { msg, offering, suggest } from '../../text/index.js';
 import { isEqual } from '../merge.js';
 import { problem } from '../problems.js';
 import type { HostHealth, Survey } from '../survey.js';
@@ -120,7 +120,10 @@ export const BACKUP_RULES = [
             place,
             msg`${place.datacenter} has no backups: its hosts save no daily snapshots, and you have saved none on this computer`,
             hosts.length === 0
-              ? msg`Set dailySnapshots: 7 in the document, with ACLs also snapshotToken: true, and apply it${suggest('apply')}. Snapshots that were saved automatically before a change do not count.`
+              ? offering(
+                  msg`Set dailySnapshots: 7 in the document, with ACLs also snapshotToken: true, and apply it${suggest('apply')}. Snapshots that were saved automatically before a change do not count.`,
+                  'daily-snapshots',
+                )
               : msg`Apply the document to install the timers${suggest('apply')}. If the hosts have no systemd, save snapshots from this computer.`,
           ),
         ];

@@ -1,7 +1,7 @@
 /** Rules about the DNS settings that containers get from their hosts. */
 import { visibleIn } from '../../reading.js';
 import { withRestartWarning } from '../../text/docker-restart.js';
-import { firstOf, msg, namesOr, suggest } from '../../text/index.js';
+import { firstOf, msg, namesOr, offering, suggest } from '../../text/index.js';
 import { cutOffAdvice } from '../container-dns.js';
 import { problem } from '../problems.js';
 import { eachHost, type Rule, rule, wholeCluster } from './rule.js';
@@ -29,7 +29,10 @@ export const CONTAINER_DNS_RULES: readonly Rule[] = [
             'dns-short-names',
             place,
             msg`containers on ${namesOr(hosts, msg`${hosts.length} hosts`)} resolve short names through Consul, ${RISK}`,
-            msg`Once your applications use full names such as db.service.consul, set ${settings} in the document, and apply it${suggest('apply')}.`,
+            offering(
+              msg`Once your applications use full names such as db.service.consul, set ${settings} in the document, and apply it${suggest('apply')}.`,
+              evidence.lacksResolver ? 'dns-no-search' : 'dns-full-names',
+            ),
           ),
       ];
     },
@@ -63,7 +66,10 @@ export const CONTAINER_DNS_RULES: readonly Rule[] = [
           'resolver-upstream',
           place,
           msg`containers on ${host} cannot resolve names outside Consul, although the host can: the resolver gets no answer from ${failingUpstream}`,
-          msg`Repair these servers, or name others in dns.upstream. Then apply the document${suggest('apply')}.`,
+          offering(
+            msg`Repair these servers, or name others in dns.upstream. Then apply the document${suggest('apply')}.`,
+            'dns-upstream',
+          ),
         ),
       cutOff.length > 0 &&
         problem(

@@ -57,7 +57,7 @@ export interface GapMessage extends Message {
 function noteOn(group: readonly [Skipped, ...Skipped[]]): LiveProblem {
   const [{ gap, place }] = group;
   const subjects = firstOfEach(
-    group.map(({ subject }) => subject),
+    group.flatMap(({ subject }) => subject),
     english,
   );
   const namesOf = (key: 'host' | 'node'): string[] => [

@@ -7,7 +7,7 @@ import { clockOf, diskOf } from '../../plan/checks/vitals.js';
 import { ABANDON_HINT, FINISH_OR_ABANDON, hasUnreadList } from '../../plan/cluster/peer-lists.js';
 import { isDiskFull } from '../../probes/disk.js';
 import { visibleIn } from '../../reading.js';
-import { type Message, msg, sizeText, suggest } from '../../text/index.js';
+import { asAgent, type Message, msg, sizeText, suggest } from '../../text/index.js';
 import { failureOf, NO_LOGIN, PENDING } from '../evidence.js';
 import { problem } from '../problems.js';
 import type { Disk } from '../survey.js';
@@ -17,10 +17,10 @@ import { type Cluster, eachHost, nodesByHost, rule, wholeCluster } from './rule.
 import { lostServerHint } from './split.js';
 
 const STOPPED: Readonly<Record<Exclude<ContainerState, 'running'>, (node: string) => Message>> = {
-  exited: (node) => msg`the container of ${node} has stopped`,
-  missing: (node) => msg`${node} has no container`,
-  restarting: (node) => msg`the container of ${node} keeps restarting`,
-  paused: (node) => msg`the container of ${node} is paused`,
+  exited: (node) => msg`the container of ${asAgent(node)} has stopped`,
+  missing: (node) => msg`${asAgent(node)} has no container`,
+  restarting: (node) => msg`the container of ${asAgent(node)} keeps restarting`,
+  paused: (node) => msg`the container of ${asAgent(node)} is paused`,
 };
 
 /** It is an error if the agent cannot store its data, even while it still responds. */
@@ -79,7 +79,7 @@ const whenListed = (cluster: Cluster): Message =>
 
 export const HOST_RULES = [
   rule({
-    subject: msg`other agents’ own answers, containers, disks, clocks, certificates`,
+    subject: [msg`other agents’ own answers`, msg`containers`, msg`disks`, msg`clocks`, msg`certificates`],
     codes: [
       'node-unreachable',
       'not-joined',
@@ -102,7 +102,12 @@ export const HOST_RULES = [
     check: (_, { name, login, container, node, place }, cluster) => {
       const [ofLogin, ofDocker] = [failureOf(login), failureOf(container)];
       if (ofLogin === undefined && ofDocker?.code === 'docker-not-running')
-        return [problem('docker-unavailable', place, msg`${name}: ${ofDocker.reason}`, ofDocker.hint)];
+        return [
+          {
+            ...problem('docker-unavailable', place, msg`${name}: ${ofDocker.reason}`, ofDocker.hint),
+            dockerStopped: true,
+          },
+        ];
       const found = ofLogin
         ? problem(
             'host-unreachable',
@@ -127,13 +132,15 @@ export const HOST_RULES = [
       { node: { name }, place: { datacenter, host } },
       cluster,
     ) => [
-      state !== 'running' &&
-        problem(
+      state !== 'running' && {
+        ...problem(
           'container-not-running',
           { datacenter, node: name },
           hasPeerList ? hasUnreadList(name) : (cause?.message ?? STOPPED[state](name)),
           state === 'missing' ? whenMissing(cluster, host) : hasPeerList ? whenListed(cluster) : cause?.hint,
         ),
+        ...((hasPeerList || cause !== undefined) && { diagnosed: true }),
+      },
     ],
   }),
   rule({
@@ -166,7 +173,7 @@ export const HOST_RULES = [
     },
   }),
   rule({
-    subject: msg`clocks, open ports`,
+    subject: [msg`clocks`, msg`open ports`],
     codes: ['clock-apart', 'port-open'],
     over: eachHost,
     needs: ({ health }) => ({ health }),

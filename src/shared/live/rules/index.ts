@@ -120,6 +120,6 @@ export function gapsOver(
       .filter(
         (one) => one.codes.includes(code) && covers(one) && !(one.gap.cause === 'filtered' && isListed()),
       )
-      .map(({ subject, gap: { cause } }) => ({ subject: subject.template, cause }));
+      .map(({ subject, gap: { cause } }) => ({ subject: JSON.stringify(subject), cause }));
   };
 }

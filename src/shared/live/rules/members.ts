@@ -1,7 +1,7 @@
 /** Rules on the members of a datacenter, and on how they differ from the document. */
 import { isEnterprise } from '../../consul/image-config.js';
 import { visibleIn } from '../../reading.js';
-import { because, type Message, msg, suggest } from '../../text/index.js';
+import { asAgent, asNode, because, type Message, msg, suggest } from '../../text/index.js';
 import { canonicalAddress, isIpAddress } from '../../values/index.js';
 import { isOutOfSupport } from '../../versions/index.js';
 import { answers, failureOf, PENDING, type PlannedNode } from '../evidence.js';
@@ -67,17 +67,20 @@ function agentJudge(scope: DatacenterScope, { evidence }: Cluster) {
     const runsIn = view && answers(view) ? visibleIn(view.self)?.datacenter : undefined;
     const differs = node && !isStopped && difference(place.datacenter, node, members.get(name), runsIn);
     if (differs) return differs;
-    if (isListed && status === 'failed') return found('node-failed', msg`${name} has failed`);
+    if (isListed && status === 'failed') return found('node-failed', msg`${asNode(name)} has failed`);
     if (node === undefined) return undefined;
     if (isListed && (status === 'left' || (status === 'leaving' && !isStopped)))
-      return found('node-left', msg`${name} has left the cluster`);
+      return found('node-left', msg`${asNode(name)} has left the cluster`);
     if (isStopped) return undefined;
     if (isListed && status === 'missing')
-      return found('node-missing', msg`${name} is not a member of the cluster`);
+      return found('node-missing', msg`${asNode(name)} is not a member of the cluster`);
     if (silence !== undefined || (status === 'unreachable' && !isExplained))
-      return found('node-unreachable', msg`${name} does not respond`);
+      return found('node-unreachable', msg`${asAgent(name)} does not respond`);
     return view && answers(view) && leaderIn(view) === '' && (confirmed ?? cause) !== undefined
-      ? found('not-joined', msg`${name} reports no leader, although ${confirmed ?? ''} is the leader`)
+      ? found(
+          'not-joined',
+          msg`${asNode(name)} reports no leader, although ${asNode(confirmed ?? '')} is the leader`,
+        )
       : undefined;
   };
 }
@@ -154,7 +157,7 @@ export const MEMBER_RULES = [
         problem(
           'node-id-differs',
           { ...place, node },
-          msg`${node} cannot update its services and checks: its node ID is ${id}, but the catalog has ${registered}`,
+          msg`${asNode(node)} cannot update its services and checks: its node ID is ${id}, but the catalog has ${registered}`,
           msg`Apply the document to remove the outdated entry from the catalog${suggest('apply')}.`,
         ),
       ),

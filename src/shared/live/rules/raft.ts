@@ -1,6 +1,6 @@
 /** Rules on the leader and the voters. */
 import type { Gap } from '../../reading.js';
-import { msg, suggest } from '../../text/index.js';
+import { asNode, msg, suggest } from '../../text/index.js';
 import { isWorking } from '../datacenter.js';
 import { answers, type Evidence, failureOf, PENDING } from '../evidence.js';
 import { bestReading, leaderIn } from '../merge.js';
@@ -29,7 +29,7 @@ function quorumLoss(
   return problem(
     'quorum-lost',
     place,
-    msg`${name} has lost quorum: ${alive} of ${voters} voters are alive, and Consul needs ${needed} for a leader. Missing: ${missing}`,
+    msg`${name} has lost quorum: ${alive} of ${voters} voters are alive, and Consul needs ${needed} for a leader. Missing: ${asNode(missing)}`,
     offers.agents
       ? msg`Start their hosts, and apply the document to start stopped agents${suggest('apply')}. If you cannot reach them, first check on their hosts that they do not run: they may have a leader of their own. Only if they are permanently lost: recover the remaining servers with their data${suggest('recover')}, or restore a snapshot into a new cluster.`
       : msg`Start these servers.`,
@@ -101,7 +101,7 @@ export const RAFT_RULES = [
           ...problem(
             'not-a-voter',
             { ...place, node },
-            msg`${node} is not a voter`,
+            msg`${asNode(node)} is not a voter`,
             msg`New servers become voters after about ten seconds.`,
           ),
           // Unless a document says that it should vote, it may be a read replica.
@@ -125,7 +125,7 @@ export const RAFT_RULES = [
           problem(
             'node-missing',
             { ...place, node },
-            msg`${node} is in the Raft configuration, but is not a member of the cluster`,
+            msg`${asNode(node)} is in the Raft configuration, but is not a member of the cluster`,
           ),
       ),
   }),
@@ -141,7 +141,7 @@ export const RAFT_RULES = [
           problem(
             'autopilot-unhealthy',
             place,
-            msg`autopilot reports ${place.datacenter} as unhealthy: ${names}`,
+            msg`autopilot reports ${place.datacenter} as unhealthy: ${asNode(names)}`,
             msg`A server that lags behind the leader can give outdated answers, so DNS may still list instances that have stopped.`,
           ),
       ];
@@ -164,7 +164,7 @@ export const RAFT_RULES = [
           problem(
             'not-joined',
             { ...place, node },
-            msg`${node} is a voter, but has had no contact with the leader for at least two minutes`,
+            msg`${asNode(node)} is a voter, but has had no contact with the leader for at least two minutes`,
             msg`Its answers are outdated, or fail. Check its log, its certificate, and port 8300/tcp between the servers.`,
           ),
       ),

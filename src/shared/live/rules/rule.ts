@@ -20,8 +20,8 @@ type Readings = Readonly<Record<string, Reading<unknown>>>;
 type Values<R extends Readings> = { readonly [K in keyof R]: Extract<R[K], { state: 'complete' }>['value'] };
 
 interface Description {
-  /** What it checks, as a noun for "Not checked: …". */
-  readonly subject: Message;
+  /** What it checks, as nouns for "Not checked: …". */
+  readonly subject: Message | readonly Message[];
   /** The problems that it can find. */
   readonly codes: readonly LiveProblemCode[];
   /** Present if health is unknown without this rule; returns the sentence for a failed reading. */

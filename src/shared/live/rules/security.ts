@@ -5,7 +5,7 @@ import { groupBy } from '../../group-by.js';
 import { hasOnlyKey } from '../../plan/security/keyring-types.js';
 import { RENEW_MS } from '../../probes/certificate.js';
 import { partial, unavailable, visibleIn } from '../../reading.js';
-import { firstOf, type Message, msg, suggest } from '../../text/index.js';
+import { asNode, firstOf, type Message, msg, suggest } from '../../text/index.js';
 import { reaches } from '../../values/index.js';
 import { AGENT_DOWN, failureOf } from '../evidence.js';
 import { OTHER_CLUSTER_HINT, otherClusterText, unknownClusterText } from '../identity.js';
@@ -86,7 +86,7 @@ export const SECURITY_RULES = [
               place,
               place.node === undefined
                 ? msg`Consul rejects Raftyard's token ${token}`
-                : msg`${place.node} cannot update its services and checks: Consul rejects its agent token`,
+                : msg`${asNode(place.node)} cannot update its services and checks: Consul rejects its agent token`,
               msg`Apply the document to create the missing tokens${suggest('apply')}.`,
             ),
       ),
@@ -130,7 +130,7 @@ export const SECURITY_RULES = [
       const { endsSoon, expired, certificateEnds = '' } = security ?? {};
       // No apply can extend a certificate that ends with its CA.
       if (endingCa(cluster) === certificateEnds) return [];
-      const message = msg`the certificate of ${place.node} expires at ${certificateEnds}`;
+      const message = msg`the certificate of ${asNode(place.node)} expires at ${certificateEnds}`;
       const hint = evidence.offers.agents
         ? msg`Apply the document to renew it${suggest('apply')}.`
         : undefined;
@@ -179,16 +179,16 @@ export const SECURITY_RULES = [
       const { node } = ofNode;
       if (isPast(ca))
         return found(
-          msg`the CA certificate on ${node} expired at ${ca}: the agents reject each other's TLS connections`,
+          msg`the CA certificate on ${asNode(node)} expired at ${ca}: the agents reject each other's TLS connections`,
           msg`Plan the document to see how to replace the CA${suggest('plan')}.`,
         );
       if (isPast(served))
         return found(
-          msg`${node} serves a certificate that expired at ${served}: other agents reject its TLS connections`,
+          msg`${asNode(node)} serves a certificate that expired at ${served}: other agents reject its TLS connections`,
         );
       return isPast(stored)
         ? found(
-            msg`the certificate file of ${node} expired at ${stored}: other agents reject it once the agent has loaded it`,
+            msg`the certificate file of ${asNode(node)} expired at ${stored}: other agents reject it once the agent has loaded it`,
           )
         : [];
     },
@@ -204,8 +204,8 @@ export const SECURITY_RULES = [
           'keyring-differs',
           ofNode,
           keyring.primary.every((key) => key === keyring.configured)
-            ? msg`${ofNode.node} accepts a gossip key that is not in its configuration`
-            : msg`${ofNode.node} encrypts gossip with a key that is not in its configuration: new nodes cannot join`,
+            ? msg`${asNode(ofNode.node)} accepts a gossip key that is not in its configuration`
+            : msg`${asNode(ofNode.node)} encrypts gossip with a key that is not in its configuration: new nodes cannot join`,
           msg`The keyring was changed with consul keyring, or a rotation is unfinished. Apply the document to repair it${suggest('apply')}.`,
         ),
     ],

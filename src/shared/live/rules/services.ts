@@ -1,7 +1,7 @@
 /** Rules on what applications see: services, their health, and the agents that they query. */
 import { groupBy } from '../../group-by.js';
 import { complete, gapOf, partial, type Reading, visibleIn } from '../../reading.js';
-import { because, firstOf, type Message, msg, suggest } from '../../text/index.js';
+import { asNode, because, firstOf, type Message, msg, offering, suggest } from '../../text/index.js';
 import { responseHint } from '../check-response.js';
 import { type Evidence, isPending, PENDING } from '../evidence.js';
 import { SERF } from '../lookup.js';
@@ -26,7 +26,13 @@ function checkProblem(evidence: Evidence, datacenter: string, check: ObservedChe
   if (serviceId === '')
     return id === SERF || isMaintenanceCheck(id)
       ? []
-      : [problem('check-critical', place, because(msg`the check “${name}” on ${node} is critical`, detail))];
+      : [
+          problem(
+            'check-critical',
+            place,
+            because(msg`the check “${name}” on ${asNode(node)} is critical`, detail),
+          ),
+        ];
   const which = serviceId === service ? service : `${service} (${serviceId})`;
   const reason = maintenanceOf([check]);
   if (reason === undefined && isAccepted(evidence, datacenter, check)) return [];
@@ -35,13 +41,13 @@ function checkProblem(evidence: Evidence, datacenter: string, check: ObservedChe
       ? problem(
           'check-critical',
           { ...place, service },
-          because(msg`service ${which} on ${node} is critical: ${name}`, detail),
+          because(msg`service ${which} on ${asNode(node)} is critical: ${name}`, detail),
           responseHint(check),
         )
       : problem(
           'service-maintenance',
           { ...place, service },
-          because(msg`${which} on ${node} is in maintenance`, reason),
+          because(msg`${which} on ${asNode(node)} is in maintenance`, reason),
         ),
   ];
 }
@@ -93,8 +99,8 @@ export const SERVICE_RULES = [
           'service-redeploying',
           { ...place, node, service },
           phase === 'turn'
-            ? msg`${node} is redeploying ${service}`
-            : msg`${node} is waiting for its turn to redeploy ${service}`,
+            ? msg`${asNode(node)} is redeploying ${service}`
+            : msg`${asNode(node)} is waiting for its turn to redeploy ${service}`,
         ),
       ),
       ...live.nodes.map(
@@ -103,7 +109,7 @@ export const SERVICE_RULES = [
           problem(
             'node-maintenance',
             { ...place, node: name },
-            because(msg`${name} is in maintenance`, maintenance),
+            because(msg`${asNode(name)} is in maintenance`, maintenance),
           ),
       ),
       ...checks.flatMap((check) =>
@@ -131,7 +137,7 @@ export const SERVICE_RULES = [
             problem(
               'service-missing',
               { ...place, node: name, service },
-              msg`service ${service} of ${name} is in the document, but not registered`,
+              msg`service ${service} of ${asNode(name)} is in the document, but not registered`,
               evidence.offers.agents ? msg`Apply the document to register it${suggest('apply')}.` : undefined,
             ),
         ),
@@ -148,7 +154,7 @@ export const SERVICE_RULES = [
         problem(
           'client-failing',
           place,
-          msg`${place.node} fails the requests of its applications: ${failure.reason}`,
+          msg`${asNode(place.node)} fails the requests of its applications: ${failure.reason}`,
           failure.hint ??
             msg`Check that its agent runs, reaches port 8300/tcp of the servers, and is below its limit of connections (limits.http_max_conns_per_client).`,
         ),
@@ -165,7 +171,7 @@ export const SERVICE_RULES = [
         problem(
           'checks-unsynced',
           place,
-          msg`${place.node} does not update the catalog, so discovery gives outdated answers: ${difference(first)}`,
+          msg`${asNode(place.node)} does not update the catalog, so discovery gives outdated answers: ${difference(first)}`,
           msg`Look for sync errors in its log. The usual cause is a deleted or insufficient ACL token of the agent or the service.`,
         ),
     ],
@@ -227,7 +233,10 @@ export const SERVICE_RULES = [
         'dns-musl',
         place,
         msg`programs linked with musl, as in Alpine images, often fail to resolve service names, because they ask Consul and the upstream DNS servers at once`,
-        msg`To fix this, set dns.resolver: true in the document, and apply it${suggest('apply')}.`,
+        offering(
+          msg`To fix this, set dns.resolver: true in the document, and apply it${suggest('apply')}.`,
+          'dns-resolver-on',
+        ),
       ),
     ],
   }),

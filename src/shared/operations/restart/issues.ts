@@ -4,7 +4,7 @@ import { groupBy } from '../../group-by.js';
 import type { Restartable } from '../../plan/operation-data/restart.js';
 import { legacyBlocker } from '../../plan/security/legacy-tokens.js';
 import type { PlanIssue } from '../../plan/types.js';
-import { msg } from '../../text/index.js';
+import { keepCase, msg } from '../../text/index.js';
 import { reaches } from '../../values/index.js';
 import { upgradeProblem } from '../../versions/index.js';
 import type { RestartFacts } from './facts.js';
@@ -22,7 +22,9 @@ export function agentIssues({ node: { name: node, host }, target, unchecked, rem
     issues.push({
       severity: 'confirm',
       code: 'restart-dependents',
-      message: msg`systemd also stops or restarts the units that depend on ${target.name} on ${host}: ${target.dependents.join(', ')}`,
+      message: keepCase(
+        msg`systemd also stops or restarts the units that depend on ${target.name} on ${host}: ${target.dependents.join(', ')}`,
+      ),
       hint: msg`To keep them running, make them depend on it with Wants= and After= only.`,
     });
   if (unchecked !== undefined)

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { cleanField } from '../../clean.js';
 import { digestOf } from '../../digest.js';
-import { type Message, msg, nameList } from '../../text/index.js';
+import { asNode, type Message, msg, nameList } from '../../text/index.js';
 import { parseConsulFile } from '../../topology/agent-config/hcl.js';
 import { mergedFiles } from '../../topology/agent-config/import.js';
 import { effectiveConfig } from '../../topology/agent-config/keys.js';
@@ -127,8 +127,8 @@ export function ignoredChanges({
       return {
         message:
           path in now
-            ? msg`${file} has changed, but ${node} has not read it since its adoption: ${names}`
-            : msg`${file} was deleted, but ${node} still has ${names}`,
+            ? msg`${file} has changed, but ${asNode(node)} has not read it since its adoption: ${names}`
+            : msg`${file} was deleted, but ${asNode(node)} still has ${names}`,
         hint: msg`${advice} To ignore this change, run on the host: ${`sudo touch ${marker}`}`,
       };
     });

@@ -5,7 +5,7 @@ import { CLUSTER_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { sha256Hex } from '../../digest.js';
 import { groupBy } from '../../group-by.js';
-import { type Message, msg, nameList } from '../../text/index.js';
+import { type Message, msg, nameList, offering } from '../../text/index.js';
 import { DEFAULT_LOG_LIMIT } from '../../topology/agent-config/keys.js';
 import type { Topology } from '../../topology/types.js';
 import type { ContainerFacts, Facts, ReachableFacts } from '../facts.js';
@@ -87,10 +87,18 @@ export function settingsIssues(topology: Topology, nodes: readonly DesiredNode[]
       code: 'config-overridden',
       message: msg`${key} in config has no effect on ${nameList(where.map(({ node }) => node))}: an agent option or another key of the document sets it`,
       ...(currentKey(key) === UI_KEY
-        ? { hint: msg`Servers start with -ui. To turn off the web UI, set agentOptions: [-ui=false].` }
+        ? {
+            hint: offering(
+              msg`Servers start with -ui. To turn off the web UI, set agentOptions: [-ui=false].`,
+              'agent-options',
+            ),
+          }
         : {}),
       ...(key === 'leave_on_terminate' && {
-        hint: msg`A server that leaves loses its vote, so servers always have false. Set it in clientConfig instead.`,
+        hint: offering(
+          msg`A server that leaves loses its vote, so servers always have false. Set it in clientConfig instead.`,
+          'client-config',
+        ),
       }),
     }),
   );
@@ -105,7 +113,10 @@ export function settingsIssues(topology: Topology, nodes: readonly DesiredNode[]
       severity: 'warning',
       code: 'log-unlimited',
       message: msg`The log of ${nameList(unlimited)} has no size limit and can fill the disk`,
-      hint: msg`Set logLimit: ${DEFAULT_LOG_LIMIT} in the document; the agents are then recreated one at a time.`,
+      hint: offering(
+        msg`Set logLimit: ${DEFAULT_LOG_LIMIT} in the document; the agents are then recreated one at a time.`,
+        'log-limit',
+      ),
     });
   return [...lockoutIssues(topology, nodes, facts), ...issues];
 }

@@ -4,7 +4,7 @@
  */
 import type { DesiredNode } from '../../desired/types.js';
 import { groupBy } from '../../group-by.js';
-import { english, type Message, msg, nameList } from '../../text/index.js';
+import { english, type Message, msg, nameList, offering } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { addressOf, durationMs, insideOf, isIpAddress } from '../../values/index.js';
 import type { Facts } from '../facts.js';
@@ -28,7 +28,7 @@ interface Lockout {
 }
 
 const add = (entries: readonly string[]): Message =>
-  msg`Add networks that contain ${nameList(entries)} to the list.`;
+  offering(msg`Add networks that contain ${nameList(entries)} to the list.`, 'networks');
 
 /** Returns the addresses that a list of networks excludes. An empty list allows all. */
 function excluded(networks: readonly string[], addresses: readonly string[]): string[] {

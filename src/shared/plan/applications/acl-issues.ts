@@ -1,5 +1,5 @@
 /** What stops working when ACLs are enabled or tightened, and how to keep it. */
-import { firstOf, type Message, type MessageValue, msg } from '../../text/index.js';
+import { firstOf, type Message, type MessageValue, msg, offering } from '../../text/index.js';
 import { allNodes } from '../../topology/index.js';
 import type { Topology } from '../../topology/types.js';
 import type { PlanIssue } from '../types.js';
@@ -51,7 +51,10 @@ function dnsIssues(topology: Topology, all: readonly Denied[]): PlanIssue[] {
       message: msg`DNS on ${where} will stop answering for: ${names}`,
       hint:
         anonymous && topology.keptSecurity?.anonymousAccess
-          ? msg`The anonymous token may not read them. To keep the answers, remove keptSecurity.anonymousAccess, which lets anyone read nodes and services.`
+          ? offering(
+              msg`The anonymous token may not read them. To keep the answers, remove keptSecurity.anonymousAccess, which lets anyone read nodes and services.`,
+              'kept-security',
+            )
           : msg`To keep the answers, first give the token that the agent uses for DNS read access to nodes and services, as in the policy raftyard-dns.`,
       affects: { dns: true },
     });
@@ -77,7 +80,10 @@ function sessionIssues(all: readonly Denied[], sessions: readonly HeldSession[])
       severity: 'warning',
       code: 'acl-denies-sessions',
       message: msg`A program without a token will be unable to renew or release these locks: ${firstOf(locks)}`,
-      hint: msg`Add each program to applications, with locks: true and its keys, and give it the token from its env file.`,
+      hint: offering(
+        msg`Add each program to applications, with locks: true and its keys, and give it the token from its env file.`,
+        'applications',
+      ),
     },
   ];
 }
@@ -94,7 +100,10 @@ export const aclIssues = (
       severity: 'warning',
       code: 'acl-denies-registrations',
       message: msg`These services and checks on ${where} have no token that may update them, so the catalog will keep their last health even if they fail: ${names}`,
-      hint: msg`Define them in the document. Or add their programs to applications, and register them again with the token from the env file.`,
+      hint: offering(
+        msg`Define them in the document. Or add their programs to applications, and register them again with the token from the env file.`,
+        'applications',
+      ),
       affects: { services: services.map(({ id }) => id), checks },
     }),
   ),
@@ -105,7 +114,10 @@ export const aclIssues = (
       severity: 'warning',
       code: 'acl-denies-heartbeats',
       message: msg`These TTL checks on ${where} will fail unless their updates carry a token: ${names}`,
-      hint: msg`Add each program to applications, with its services, and give it the token from its env file.`,
+      hint: offering(
+        msg`Add each program to applications, with its services, and give it the token from its env file.`,
+        'applications',
+      ),
       affects: { checks: heartbeats },
     }),
   ),

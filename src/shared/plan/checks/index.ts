@@ -2,7 +2,7 @@
 
 import { hooks } from '../../capabilities/contract/index.js';
 import { groupBy } from '../../group-by.js';
-import { msg, nameList } from '../../text/index.js';
+import { keepCase, msg, nameList } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { isGlobalAddress, sameAddress } from '../../values/index.js';
 import { PLAN_PARTS } from '../capabilities.js';
@@ -42,8 +42,8 @@ function root({ facts, node, add }: Subject): void {
   } else {
     const how = {
       root: msg`logged in as root`,
-      sudo: msg`sudo without password`,
-      'sudo-password': msg`sudo with password`,
+      sudo: keepCase(msg`sudo without password`),
+      'sudo-password': keepCase(msg`sudo with password`),
     };
     add('root', 'ok', how[facts.root]);
   }

@@ -2,7 +2,7 @@
  * Peer lists that an interrupted recovery has left. A server that starts with one ignores the other voters, so it can elect itself and
  * overwrite their newer writes.
  */
-import { type Message, msg, suggest } from '../../text/index.js';
+import { asNode, type Message, msg, suggest } from '../../text/index.js';
 import { placedHosts } from '../../topology/index.js';
 import type { Topology } from '../../topology/types.js';
 import type { PlanBuilder } from '../builder.js';
@@ -45,7 +45,7 @@ export function tracesIn(topology: Topology, facts: Facts): (RecoveryTraces & { 
 }
 
 export const hasUnreadList = (server: string): Message =>
-  msg`${server} has the peer list of an unfinished recovery (raft/peers.json), and could overwrite the other servers’ data if it starts, for example after a reboot`;
+  msg`${asNode(server)} has the peer list of an unfinished recovery (raft/peers.json), and could overwrite the other servers’ data if it starts, for example after a reboot`;
 
 export const FINISH_OR_ABANDON = msg`Finish the recovery${suggest('recover')}. If the lost servers are back, abandon it instead${suggest('abandon-recovery')}.`;
 

@@ -7,7 +7,7 @@
 import { imageFamily } from '../../consul/index.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { commandLine } from '../../shell/quote.js';
-import { type Message, msg } from '../../text/index.js';
+import { type Message, msg, offering } from '../../text/index.js';
 import { has } from '../../versions/index.js';
 import type { Lane, PlanBuilder } from '../builder.js';
 import type { ContainerFacts, Facts } from '../facts.js';
@@ -110,7 +110,10 @@ export function refusedBlocker(node: DesiredNode, refused: Refused): PlanIssue[]
       code: 'off-too-long',
       host: node.host,
       message: msg`${node.node} was stopped for ${howLong(seconds)} while other servers were or may have been running: its data is older than theirs, and Consul refuses to start it after ${refused.hours} hours (server_rejoin_age_max)`,
-      hint: msg`To rejoin it with fresh data, run docker rm -f -v ${node.container.name}${data} on its host and apply again. Only if no other server has newer data, increase serverRejoinAgeMax in the document.`,
+      hint: offering(
+        msg`To rejoin it with fresh data, run docker rm -f -v ${node.container.name}${data} on its host and apply again. Only if no other server has newer data, increase serverRejoinAgeMax in the document.`,
+        'rejoin-age',
+      ),
     },
   ];
 }

@@ -3,7 +3,7 @@ import { COPIED_FROM_LABEL } from '../../desired/labels.js';
 import type { DesiredContainer, DesiredNode } from '../../desired/types.js';
 import { sha256Hex } from '../../digest.js';
 import { commandLine } from '../../shell/quote.js';
-import { type Message, msg } from '../../text/index.js';
+import { type Message, msg, offering } from '../../text/index.js';
 import type { ContainerFacts, ReachableFacts } from '../facts.js';
 import { dataVolumeOf, isAnonymousVolume } from '../server-data.js';
 import type { PlanIssue } from '../types.js';
@@ -53,7 +53,10 @@ export function unusedVolumeBlocker(node: DesiredNode, { volume }: ReachableFact
       code: 'data-unused',
       host: node.host,
       message: msg`${node.node} would start without its data, which is in the volume ${volume.name}`,
-      hint: msg`Set data: volume and apply; you can change it afterwards. If the data is not needed, remove it: ${commandLine(['docker', 'volume', 'rm', volume.name])}.`,
+      hint: offering(
+        msg`Set data: volume and apply; you can change it afterwards. If the data is not needed, remove it: ${commandLine(['docker', 'volume', 'rm', volume.name])}.`,
+        'data',
+      ),
     },
   ];
 }

@@ -2,7 +2,7 @@
 
 import type { DesiredNode } from '../../desired/types.js';
 import { withRestartWarning } from '../../text/docker-restart.js';
-import { msg, nameList } from '../../text/index.js';
+import { keepCase, msg, nameList } from '../../text/index.js';
 import type { ReachableFacts } from '../facts.js';
 import type { PlanIssue } from '../types.js';
 import { busyWith } from './engine-restart.js';
@@ -32,7 +32,9 @@ export function startIssue(facts: ReachableFacts): PlanIssue | null {
   return {
     ...issue,
     severity: 'blocker',
-    message: msg`firewalld stays off, because it could cut containers off from other machines until Docker restarts, and the host is busy with ${nameList(busy)}`,
+    message: keepCase(
+      msg`firewalld stays off, because it could cut containers off from other machines until Docker restarts, and the host is busy with ${nameList(busy)}`,
+    ),
     hint: withRestartWarning(
       msg`When the containers can be interrupted, run \`systemctl enable --now firewalld && systemctl restart docker\` on the host. Then run this command again.`,
     ),

@@ -5,7 +5,7 @@ import { imageFamily } from '../../consul/index.js';
 import { verifiedImagePath } from '../../desired/index.js';
 import type { DesiredImage, DesiredNode } from '../../desired/types.js';
 import { commandLine } from '../../shell/quote.js';
-import { type Message, msg, suggest, type Text } from '../../text/index.js';
+import { type Message, msg, offering, suggest, type Text } from '../../text/index.js';
 import { isGone, registryOf, versionNamed } from '../../values/index.js';
 import { RECOMMENDED } from '../../versions/index.js';
 import type { Lane } from '../builder.js';
@@ -120,7 +120,10 @@ export function archiveBlocker(
     severity: 'blocker',
     code: 'archive-unproven',
     message: msg`the image is pinned, and ${archive.unproven}`,
-    hint: msg`Create the archive on this computer${suggest('fetch-image')}, let the hosts pull the image, or remove the digest from the document.`,
+    hint: offering(
+      msg`Create the archive on this computer${suggest('fetch-image')}, let the hosts pull the image, or remove the digest from the document.`,
+      'image',
+    ),
   };
 }
 

@@ -7,7 +7,7 @@ import { commandReadsWal, readsWal, SELECT_WAL } from '../../desired/log-store.j
 import { wantsPrometheus } from '../../desired/telemetry.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { commandLine } from '../../shell/quote.js';
-import { type Message, msg, suggest } from '../../text/index.js';
+import { type Message, msg, offering, suggest } from '../../text/index.js';
 import { reaches } from '../../values/index.js';
 import { firstWith, has, upgradeProblem } from '../../versions/index.js';
 import { PLAN_PARTS } from '../capabilities.js';
@@ -51,7 +51,7 @@ export const unreachableHost = (host: string, found: UnreachableFacts | undefine
 /** Returns why nothing can be written to a working directory that is a file. */
 export const fileAsWorkdir = (workdir: string): { readonly message: Message; readonly hint: Message } => ({
   message: msg`${workdir} is not a directory`,
-  hint: msg`Move it elsewhere, or choose another working directory.`,
+  hint: offering(msg`Move it elsewhere, or choose another working directory.`, 'workdir'),
 });
 
 /** Returns why root writes nothing into a directory that another user can change: a symbolic link there could redirect the writes. */
@@ -132,7 +132,10 @@ export function adoptedBlocker(node: DesiredNode): PlanIssue {
     code: 'secure-adopted',
     host: node.host,
     message: msg`${node.node} runs in an adopted container, which Raftyard does not change, so it cannot get a gossip key`,
-    hint: msg`Turn secure.gossip off, or remove the container so that Raftyard creates its own.`,
+    hint: offering(
+      msg`Turn secure.gossip off, or remove the container so that Raftyard creates its own.`,
+      'gossip-off',
+    ),
   };
 }
 
@@ -244,7 +247,7 @@ export function conflicts(input: HostInput, existing: ContainerFacts | undefined
     conflict(
       'foreign-file',
       msg`${path} already exists and was not created by Raftyard`,
-      msg`Move it elsewhere, or choose another working directory in the document.`,
+      offering(msg`Move it elsewhere, or choose another working directory in the document.`, 'workdir'),
     );
   for (const path of hooks(PLAN_PARTS, 'foreignFiles').flatMap((files) => files(input))) foreignFile(path);
   for (const { file, state } of fileNeeds(input)) {
@@ -293,7 +296,7 @@ function otherCluster({ node, facts }: HostInput, others: readonly PlanIssue[]):
     {
       ...conflict,
       message: msg`${node.workdir} on this host belongs to the Raftyard cluster ${owner}`,
-      hint: msg`Use another working directory, or destroy that cluster first.`,
+      hint: offering(msg`Use another working directory, or destroy that cluster first.`, 'workdir'),
     },
   ];
 }

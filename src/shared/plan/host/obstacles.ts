@@ -1,5 +1,5 @@
 /** Blocks a plan whose steps would fail because a host cannot take their files. Pure. */
-import { type Message, msg } from '../../text/index.js';
+import { type Message, msg, offering } from '../../text/index.js';
 import { phase } from '../draft.js';
 import type { ReachableFacts } from '../facts.js';
 import type { Obstacle } from '../obstacle-facts.js';
@@ -18,11 +18,11 @@ const WORDS: Readonly<Record<Obstacle['problem'], (at: string) => Words>> = {
   }),
   'not-a-directory': (at) => ({
     message: msg`${at} is not a directory`,
-    hint: msg`Move it elsewhere, or choose another working directory.`,
+    hint: offering(msg`Move it elsewhere, or choose another working directory.`, 'workdir'),
   }),
   directory: (at) => ({
     message: msg`${at} is a directory, but Raftyard has to write a file there`,
-    hint: msg`Move it elsewhere, or choose another working directory.`,
+    hint: offering(msg`Move it elsewhere, or choose another working directory.`, 'workdir'),
   }),
 };
 

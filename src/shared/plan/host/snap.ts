@@ -1,6 +1,6 @@
 /** Docker from snap has a root file system of its own. Pure. */
 import type { DesiredNode } from '../../desired/types.js';
-import { type Message, msg } from '../../text/index.js';
+import { type Message, msg, offering } from '../../text/index.js';
 import type { ReachableFacts } from '../facts.js';
 import type { PlanIssue } from '../types.js';
 
@@ -24,6 +24,9 @@ export function snapProblem(
     code: 'snap-workdir',
     host,
     message: msg`Docker was installed from snap, and cannot mount the working directory ${workdir}`,
-    hint: msg`Set workdir to ${USABLE_WORKDIR} in the document, or replace the snap with the package docker.io or docker-ce.`,
+    hint: offering(
+      msg`Set workdir to ${USABLE_WORKDIR} in the document, or replace the snap with the package docker.io or docker-ce.`,
+      'workdir',
+    ),
   };
 }

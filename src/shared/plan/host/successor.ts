@@ -3,7 +3,7 @@ import { apiVariable } from '../../desired/listeners.js';
 import { statePath } from '../../desired/paths.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { oncePer } from '../../memo.js';
-import { type Message, msg } from '../../text/index.js';
+import { type Message, msg, offering } from '../../text/index.js';
 import type { SecurePart } from '../../topology/index.js';
 import type { AgentFacts, Facts, ReachableFacts } from '../facts.js';
 import type { PlanIssue } from '../types.js';
@@ -112,6 +112,6 @@ export const apiElsewhere = (node: DesiredNode): PlanIssue[] =>
           code: 'http-api-elsewhere',
           host: node.host,
           message: msg`The document sets the HTTP API of ${node.node} to ${node.httpApi}, which applies only to adopted agents; agents that Raftyard starts listen on loopback port 8500`,
-          hint: msg`Remove httpApi from the host in the document.`,
+          hint: offering(msg`Remove httpApi from the host in the document.`, 'hosts'),
         },
       ];

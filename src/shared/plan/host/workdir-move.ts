@@ -1,6 +1,6 @@
 /** Moves a host's working directory: its content is copied before any other step there, and the original is removed after the last one. */
 import { commandLine } from '../../shell/quote.js';
-import { type Message, msg } from '../../text/index.js';
+import { type Message, msg, offering } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { PlanBuilder, stepWith } from '../builder.js';
 import type { Draft, Phase } from '../draft.js';
@@ -44,26 +44,26 @@ function obstaclesOf(move: Move, leaderless: boolean): PlanIssue[] {
     return block(
       'workdir-moves',
       msg`The move between ${from} and ${unfinished} is not finished`,
-      msg`Set workdir to ${from} and apply, then change it again.`,
+      offering(msg`Set workdir to ${from} and apply, then change it again.`, 'workdir'),
     );
   if (isManagedBy(from, to) || isManagedBy(to, from))
     return block(
       'workdir-moves',
       msg`${from} cannot move to ${to}: one is inside a directory that Raftyard manages in the other`,
-      msg`Choose another working directory in the document.`,
+      offering(msg`Choose another working directory in the document.`, 'workdir'),
     );
   if (leaderless && !move.copied)
     return block(
       'workdir-moves',
       msg`${from} cannot move to ${to} while a datacenter has no leader`,
-      msg`Set workdir to ${from} until the cluster is healthy.`,
+      offering(msg`Set workdir to ${from} until the cluster is healthy.`, 'workdir'),
     );
   return move.taken.map((path) => ({
     severity: 'conflict',
     code: 'foreign-file',
     host,
     message: msg`${`${to}/${path}`} already exists and was not created by Raftyard`,
-    hint: msg`Move it elsewhere, or choose another working directory in the document.`,
+    hint: offering(msg`Move it elsewhere, or choose another working directory in the document.`, 'workdir'),
   }));
 }
 
@@ -168,5 +168,5 @@ export const otherWorkdirBlockers = (topology: Topology, facts: Facts): PlanIssu
     message: msg`This host has files of the cluster in ${from}, but the document’s working directory is ${to}`,
     hint: copied
       ? msg`Apply the document to finish the move, then destroy the cluster.`
-      : msg`Set workdir to ${from}, then destroy the cluster.`,
+      : offering(msg`Set workdir to ${from}, then destroy the cluster.`, 'workdir'),
   }));

@@ -1,7 +1,7 @@
 /** Plan issues of the replacement of a cluster's CA. */
 
 import { TRUSTED } from '../../desired/next-ca.js';
-import { type Message, msg, nameList, suggest } from '../../text/index.js';
+import { type Message, msg, nameList, offering, suggest } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import type { PlanBuilder } from '../builder.js';
 import type { Draft } from '../draft.js';
@@ -107,7 +107,7 @@ export function reportCaConsequences(builder: PlanBuilder, { topology, nodes, op
       severity: 'warning',
       code: 'ca-unverified',
       message: msg`RPC needs no certificate on ${nameList(open.map(({ node }) => node))}, so a new CA keeps nobody out`,
-      hint: msg`Remove verifyIncoming from keptSecurity, and apply the document.`,
+      hint: offering(msg`Remove verifyIncoming from keptSecurity, and apply the document.`, 'kept-security'),
     });
   if (
     options.secrets?.replaceCa === true &&

@@ -1,5 +1,5 @@
 /** The replacement of all secrets of a cluster after they were exposed: its state, and what it cannot replace. Pure. */
-import { firstOf, type Message, msg, suggest } from '../../text/index.js';
+import { firstOf, type Message, msg, offering, suggest } from '../../text/index.js';
 
 /**
  * `prepared`: the store has a new passphrase. `tokens`: the plan was confirmed, and the tokens are not replaced yet. `rest`: they are.
@@ -90,7 +90,10 @@ function accessLeft({ others, anonymous, authMethods }: ExposedAccess): readonly
     [
       kept.length,
       msg`The agents keep the tokens that they were adopted with: ${otherTokensText(kept)}`,
-      msg`Remove defaultTokenOf from keptSecurity and apply, then delete these tokens.`,
+      offering(
+        msg`Remove defaultTokenOf from keptSecurity and apply, then delete these tokens.`,
+        'kept-security',
+      ),
     ],
     [
       anonymous.links.length,

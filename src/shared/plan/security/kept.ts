@@ -2,7 +2,7 @@
 import type { DesiredNode } from '../../desired/index.js';
 import { keptTokensOf, WAIVERS } from '../../desired/kept-security.js';
 import { isFromNextCa } from '../../desired/next-ca.js';
-import { msg, suggest } from '../../text/index.js';
+import { msg, offering, suggest } from '../../text/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { AgentFacts, Facts } from '../facts.js';
 import type { CertificateDates } from './certificate-dates.js';
@@ -37,7 +37,7 @@ export function keptSecurityIssues(
         code: 'adoption-security',
         host,
         message: msg`keptSecurity would turn off checks that ${node} enforces: ${weakened}`,
-        hint: msg`Remove these keys from the document.`,
+        hint: offering(msg`Remove these keys from the document.`, 'kept-security'),
       });
     const lost = keptTokensOf(secret?.kept).flatMap(([, name]) => (isStored(name) ? [] : name));
     if (lost.length > 0)
@@ -46,7 +46,10 @@ export function keptSecurityIssues(
         code: 'secrets-missing',
         host,
         message: msg`${node} uses tokens from before its adoption, and this computer does not have them: ${lost}`,
-        hint: msg`Restore the recovery kit of this cluster${suggest('restore-kit')}, take the tokens from the hosts${suggest('reclaim')}, or remove them from keptSecurity.`,
+        hint: offering(
+          msg`Restore the recovery kit of this cluster${suggest('restore-kit')}, take the tokens from the hosts${suggest('reclaim')}, or remove them from keptSecurity.`,
+          'kept-security',
+        ),
       });
     const own = secret?.files.find(({ path }) => path.endsWith('/agent.pem'));
     if (!dates?.cannotIssue || own === undefined || isFromNextCa(own)) continue;

@@ -15,7 +15,7 @@ import { FORMER_CA } from '../../desired/tls.js';
 import { sha256Hex } from '../../digest.js';
 import { commandLine } from '../../shell/quote.js';
 import { shownWrite } from '../../shell/write-file.js';
-import { type Message, msg, suggest } from '../../text/index.js';
+import { type Message, msg, offering, suggest } from '../../text/index.js';
 import { isSecured, SECURE_PARTS, type SecurePart } from '../../topology/index.js';
 import type { Topology } from '../../topology/types.js';
 import type { Lane, PlanBuilder } from '../builder.js';
@@ -101,17 +101,26 @@ const OFF: Readonly<
   gossip: {
     code: 'gossip-off',
     message: msg`gossip is encrypted in this cluster, but the document turns encryption off: agents store the key with their data, and could not communicate with agents that have none`,
-    hint: msg`Set secure.gossip to true again. To run without encryption, destroy the cluster and create it again.`,
+    hint: offering(
+      msg`Set secure.gossip to true again. To run without encryption, destroy the cluster and create it again.`,
+      'secure-gossip',
+    ),
   },
   tls: {
     code: 'tls-off',
     message: msg`the agents of this cluster use TLS, and the document turns it off: those that are restarted first could not communicate with the others`,
-    hint: msg`Set secure.tls to true again. To run without TLS, destroy the cluster and create it again.`,
+    hint: offering(
+      msg`Set secure.tls to true again. To run without TLS, destroy the cluster and create it again.`,
+      'secure-tls',
+    ),
   },
   acl: {
     code: 'acl-off',
     message: msg`this cluster requires ACL tokens, and the document turns ACLs off: anyone who can reach it would then have full access`,
-    hint: msg`Set secure.acl to true again. To run without ACLs, destroy the cluster and create it again.`,
+    hint: offering(
+      msg`Set secure.acl to true again. To run without ACLs, destroy the cluster and create it again.`,
+      'secure-acl',
+    ),
   },
 };
 

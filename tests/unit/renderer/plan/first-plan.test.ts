@@ -1,16 +1,11 @@
-import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { hostLines } from '../../../../src/renderer/features/plan/first-plan.js';
+import { hostLines, permissionText } from '../../../../src/renderer/features/plan/first-plan.js';
 import { obstacleIn } from '../../../../src/renderer/features/plan/reachable.js';
-import {
-  offersFor,
-  SETTING_OFFERS,
-  withValues,
-} from '../../../../src/renderer/features/plan/setting-offers.js';
+import { HINT_EDITS } from '../../../../src/renderer/lib/hint-edits.js';
+import { socketIssue } from '../../../../src/shared/capabilities/registrar/plan/issues.js';
 import type { LookupResult } from '../../../../src/shared/live/lookup.js';
 import { planApply } from '../../../../src/shared/plan/index.js';
-import { english } from '../../../../src/shared/text/index.js';
-import { fromTemplate, readTopology } from '../../../../src/shared/topology/index.js';
+import { editsIn, english } from '../../../../src/shared/text/index.js';
 import { named, seen } from '../../plan/dns-fixture.js';
 
 describe('the first plan of a cluster with a busy host', () => {
@@ -34,21 +29,21 @@ describe('the first plan of a cluster with a busy host', () => {
   });
 
   it('offers the restart, but not systemd-resolved, which the hosts lack', () => {
-    const offers = plan.issues.filter(({ code }) => code === 'dns-opt-in').flatMap(offersFor);
-    expect(offers.map(({ edit }) => edit)).toEqual([{ 'dns.restartDocker': true }]);
+    const offers = plan.issues
+      .filter(({ code }) => code === 'dns-opt-in')
+      .flatMap(({ hint }) => editsIn(hint));
+    expect(offers.map((name) => HINT_EDITS[name].set)).toEqual([{ 'dns.restartDocker': true }]);
   });
 });
 
-describe('the settings that hints suggest', () => {
-  const catalogue = readFileSync('src/shared/text/zh.json', 'utf8');
-  const text = fromTemplate('one', { name: 'shop', secure: true, discovery: true, addresses: ['192.0.2.1'] });
-
-  it.each(SETTING_OFFERS)('finds "$words" in a message, and keeps the document valid', ({ words, edit }) => {
-    expect(catalogue.includes(words)).toBe(true);
-    const pinned = text.replace('registerContainers: true', 'registerContainers: { image: "node:22" }');
-    const edited = typeof edit === 'string' ? pinned : withValues(pinned, edit);
-    expect(readTopology(edited).findings.filter(({ severity }) => severity === 'error')).toEqual([]);
-  });
+it.each([
+  [{}, true],
+  [{ services: ['web'] }, false],
+])('says whether the registrar of %j accepts any name, with or without a hint', (settings, expected) => {
+  const topology = named({ resolver: true });
+  const registerContainers = { image: 'node:22', ...settings };
+  const { hint: _hint, ...issue } = socketIssue({ ...topology, registerContainers }, ['docker01']);
+  expect(english(permissionText(issue) ?? '').includes('any service name')).toBe(expected);
 });
 
 it.each([

@@ -3,19 +3,21 @@ import type { LiveProblem } from '../../../../shared/live/index.js';
 import { notCheckedHints } from '../../../../shared/live/remedies.js';
 import type { GapMessage } from '../../../../shared/live/rules/gaps.js';
 import { isMessage, type MessageValue, msg } from '../../../../shared/text/index.js';
+import { isList } from '../../../../shared/text/message.js';
 import { type Style, width } from '../../../cli/print/style.js';
 
 const COLUMNS = 80;
 
-const subjectsOf = ({ values: [what = ''] }: GapMessage): MessageValue =>
-  isMessage(what) ? what.values.slice(0, 1) : what;
+function subjectsOf({ values: [what = ''] }: GapMessage): readonly MessageValue[] {
+  const subjects = isMessage(what) ? (what.values[0] ?? '') : what;
+  return isList(subjects) ? subjects : [subjects];
+}
 
 /** Returns the subjects in one line, as many as fit. Failed reads come first and are marked, so that the usual gaps cannot hide them. */
 function summaryLine(gaps: readonly GapMessage[], style: Style): string {
   const { say } = style;
-  // A subject can be a list itself, which overlaps with others.
   const namesIn = (some: readonly GapMessage[]): string[] =>
-    some.flatMap((gap) => say(msg`${subjectsOf(gap)}`).split(/, |、/));
+    some.flatMap(subjectsOf).map((subject) => say(msg`${subject}`));
   const unreadable = new Set(namesIn(gaps.filter(({ isUnreadable }) => isUnreadable)));
   const names = [...new Set([...unreadable, ...namesIn(gaps)])].map((name) =>
     unreadable.has(name) ? msg`${name} (unreadable)` : name,

@@ -1,6 +1,7 @@
 import { RaftyardError } from '../../../../shared/errors.js';
 import type { AdoptionRequest } from '../../../../shared/ipc/types.js';
 import { blockingIssues } from '../../../../shared/plan/index.js';
+import { repeating } from '../../../../shared/plan/issue-text.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { App } from '../../../cli/app.js';
 import { parseTopology } from '../../../cli/documents.js';
@@ -32,7 +33,10 @@ export async function adopt(app: App, file: string, options: AdoptOptions): Prom
     showPlan(app, planned, { verbose: options.verbose === true });
     const [blocker] = blockingIssues(planned.plan);
     if (blocker === undefined) return planned.applicable ? EXIT.good : EXIT.failed;
-    throw new RaftyardError('blocked', blocker.message, { host: blocker.host, hint: blocker.hint });
+    throw new RaftyardError('blocked', repeating(blocker.code, blocker.message), {
+      host: blocker.host,
+      hint: blocker.hint,
+    });
   }
   if (options.yes === true) refuseLosses(adoption, options);
   const installed =

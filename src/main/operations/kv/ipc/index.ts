@@ -28,7 +28,7 @@ import { refuseRejected } from '../rejected-names.js';
 import { reviewOf } from '../review.js';
 import { searchKeys } from '../search.js';
 import type { SourceAccess } from '../sources.js';
-import { findUnfinished, forget, unfinished } from '../unfinished.js';
+import { findUnfinished, forget, unfinished, unfinishedId } from '../unfinished.js';
 import { writePlan } from '../write.js';
 
 const MAX_EDITS = 100;
@@ -184,7 +184,13 @@ export function keyHandlers(
         held = [{ id, keys, target, changes, plan, reverts, relocation }, ...held].filter(
           (one, at) => at < MAX_PLANS || one === comparison,
         );
-        return { id, ...review, total: changes.length, changes: changes.slice(0, CHANGES_PAGE) };
+        return {
+          id,
+          ...review,
+          ...(plan.operation && { unfinishedId: unfinishedId(plan.operation) }),
+          total: changes.length,
+          changes: changes.slice(0, CHANGES_PAGE),
+        };
       }),
     'kv:changes': ({ id, offset }) => heldPlan(id).changes.slice(offset, offset + CHANGES_PAGE),
     'kv:write': ({ id, task = randomUUID() }) =>

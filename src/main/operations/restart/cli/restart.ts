@@ -3,7 +3,7 @@ import { RaftyardError } from '../../../../shared/errors.js';
 import type { RestartRequest } from '../../../../shared/plan/operation-data/restart.js';
 import type { Plan } from '../../../../shared/plan/types.js';
 import { applicationWarnings, verifiedLine } from '../../../../shared/run/applications.js';
-import { msg } from '../../../../shared/text/index.js';
+import { keepCase, msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { App } from '../../../cli/app.js';
 import { loadTopology } from '../../../cli/documents.js';
@@ -31,7 +31,7 @@ async function confirmDependents(
   if (all.length === 0 || restartDependents === true) return;
   const units = [...new Set(all)].join(', ');
   if (yes === true || !app.io.interactive)
-    throw new RaftyardError('usage', msg`systemd would also stop or restart ${units}`, {
+    throw new RaftyardError('usage', keepCase(msg`systemd would also stop or restart ${units}`), {
       hint: msg`Nothing was changed. To accept this, add --restart-dependents.`,
     });
   if (!(await app.confirm(msg`Also stop or restart ${units}?`))) throw declined();

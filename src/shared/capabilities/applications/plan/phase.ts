@@ -9,7 +9,7 @@ import type { ReachableFacts } from '../../../plan/facts.js';
 import { isHandedOver } from '../../../plan/security/exposure.js';
 import { tokensSeen } from '../../../plan/security/seen.js';
 import { makeParent, shownWrite } from '../../../shell/write-file.js';
-import { type Message, msg, suggest } from '../../../text/index.js';
+import { type Message, msg, offering, suggest } from '../../../text/index.js';
 import { type AclRule, formatRule, parseRules } from '../../../topology/acl-rules.js';
 import type { Application } from '../../../topology/applications.js';
 import { servesContainers } from '../../port-guard/desired/api-endpoint.js';
@@ -50,7 +50,7 @@ function isRefused(
       code: 'foreign-file',
       host,
       message: msg`${envPath(workdir, name)} already exists and was not created by Raftyard`,
-      hint: msg`Move it elsewhere, or choose another working directory in the document.`,
+      hint: offering(msg`Move it elsewhere, or choose another working directory in the document.`, 'workdir'),
     });
   if (group !== undefined && !Object.hasOwn(found?.groups ?? {}, group))
     builder.issue({
@@ -58,7 +58,7 @@ function isRefused(
       code: 'application-group',
       host,
       message: msg`${host} has no group ${group}, which is set to read the env file of ${name}`,
-      hint: msg`Create the group on the host, or change group in the document.`,
+      hint: offering(msg`Create the group on the host, or change group in the document.`, 'applications'),
     });
   return builder.issues.length > before;
 }
@@ -203,6 +203,9 @@ export function addApplications(builder: PlanBuilder, draft: Draft): void {
       severity: 'warning',
       code: 'application-host-network',
       message: msg`The env files have an address that containers on a bridge network cannot reach`,
-      hint: msg`Set api: containers, or run the applications on the host network.`,
+      hint: offering(
+        msg`Set api: containers, or run the applications on the host network.`,
+        'api-containers',
+      ),
     });
 }

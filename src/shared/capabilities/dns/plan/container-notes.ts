@@ -8,7 +8,7 @@ import type { ReachableFacts } from '../../../plan/facts.js';
 import type { NodeWork } from '../../../plan/host/work.js';
 import type { PlanIssue } from '../../../plan/types.js';
 import { commandLine } from '../../../shell/quote.js';
-import { type Message, msg, nameList } from '../../../text/index.js';
+import { type Message, msg, nameList, offering } from '../../../text/index.js';
 import { endpoint, isLoopback } from '../../../values/index.js';
 import { CONSUL_NAME } from './resolver-steps.js';
 import { upstreamOf } from './upstream.js';
@@ -34,7 +34,10 @@ function endingNames(
         ? msg`Containers lose these search domains when Docker next restarts, for example at a reboot: ${domains}`
         : msg`Containers lose these search domains: ${domains}`,
     );
-  const hint = msg`Change the applications to full names first, such as web.service.consul. To keep short names, set dns.shortNames and dns.search.`;
+  const hint = offering(
+    msg`Change the applications to full names first, such as web.service.consul. To keep short names, set dns.shortNames and dns.search.`,
+    'dns-short-names',
+  );
   return messages.map((message) => ({ severity: 'confirm', code: 'dns-names-end', host, message, hint }));
 }
 
@@ -103,13 +106,19 @@ function optInNote(address: string, works: readonly NodeWork[], all: readonly No
   ];
   if (node.dns.containers)
     hints.push(
-      msg`With dns.restartDocker: true, every container resolves them, after one restart of Docker and its containers.`,
+      offering(
+        msg`With dns.restartDocker: true, every container resolves them, after one restart of Docker and its containers.`,
+        'dns-restart',
+      ),
     );
   if (node.dns.hosts) hints.push(msg`Because of dns.hosts, only containers on the default bridge need this.`);
   else if (works.some(usesResolved))
     hints.push(
       all.every(usesResolved)
-        ? msg`With dns.hosts: true, all containers except those on the default bridge resolve them through systemd-resolved, without a restart.`
+        ? offering(
+            msg`With dns.hosts: true, all containers except those on the default bridge resolve them through systemd-resolved, without a restart.`,
+            'dns-hosts-on',
+          )
         : msg`If every host used systemd-resolved, dns.hosts: true would serve all containers except those on the default bridge, without a restart.`,
     );
   return [

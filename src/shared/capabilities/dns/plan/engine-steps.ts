@@ -10,6 +10,7 @@ import type {
 import type { ReachableFacts } from '../../../plan/facts.js';
 import { restartCommands } from '../../../plan/host/engine-restart.js';
 import type { NodeWork } from '../../../plan/host/work.js';
+import { repeating } from '../../../plan/issue-text.js';
 import type { EngineDns } from '../../../shell/engine-file.js';
 import { commandLine } from '../../../shell/quote.js';
 import { type Message, msg } from '../../../text/index.js';
@@ -124,7 +125,7 @@ export function addEngine(
     before: listed(now),
     after: listed(need),
     risk: 'medium',
-    note: restartText(node, facts),
+    note: repeating('engine-restart', restartText(node, facts)),
     needsRoot: true,
     commands: [
       ...(handover === undefined
@@ -165,7 +166,7 @@ export function addEngineUndo(lane: Lane, { node, facts }: Place, ours: OurSetti
     before: listed(ours),
     after: msg`the original settings, with later changes by others; containers no longer resolve service names`,
     risk: 'medium',
-    note: restartText(node, facts, removedOn(lane, facts)),
+    note: repeating('engine-restart', restartText(node, facts, removedOn(lane, facts))),
     needsRoot: true,
     commands: [undoCommand(ours), ...restartCommands()],
     ...order,

@@ -9,7 +9,7 @@ import { existingContainer } from '../../../plan/host/compare.js';
 import type { IssueCode } from '../../../plan/issue-codes.js';
 import type { PlanIssue } from '../../../plan/types.js';
 import { withRestartWarning } from '../../../text/docker-restart.js';
-import { type Message, msg } from '../../../text/index.js';
+import { keepCase, type Message, msg, offering } from '../../../text/index.js';
 import { isLoopback } from '../../../values/index.js';
 import { RESOLVED_PORTS } from '../desired/index.js';
 import { HOST_ENDPOINT, resolverName } from '../desired/resolver.js';
@@ -74,7 +74,7 @@ function portIssue(node: DesiredNode, facts: ReachableFacts, dns: DnsFacts, bloc
     found.process === 'coredns' && former !== undefined
       ? msg`The container ${former} is the resolver of another cluster. Destroy that cluster. If it is gone already, disable and stop the systemd unit of the same name, and remove the container.`
       : (ROOM[found.port === 53 ? (found.process ?? '') : '']?.(node.dns.bridge) ??
-        msg`Configure ${who} not to use that address, or turn dns off in the document.`);
+        offering(msg`Configure ${who} not to use that address, or turn dns off in the document.`, 'dns'));
   block(
     'dns-port-taken',
     node.dns.resolver !== undefined && found.port === 53
@@ -93,7 +93,10 @@ function handoverIssue(node: DesiredNode, facts: ReachableFacts, block: Block): 
     block(
       'dns-handover',
       msg`${node.node} can pass port 53 to the resolver only while Docker restarts`,
-      msg`Set dns.containers and dns.restartDocker to true for this change.`,
+      offering(
+        msg`Set dns.containers and dns.restartDocker to true for this change.`,
+        'dns-containers-restart',
+      ),
     );
   if (existing?.image === node.container.image) return;
   block(
@@ -117,7 +120,7 @@ function rightIssue({ dns, container }: DesiredNode, { listeners }: ReachableFac
   block(
     'dns-ubi',
     msg`Consul's DNS needs port ${dns.port}, but Red Hat (UBI) images do not allow Consul to listen on ports below 1024`,
-    msg`Use the same version without ubi in its tag, or turn dns.resolver on.`,
+    offering(msg`Use the same version without ubi in its tag, or turn dns.resolver on.`, 'dns-resolver-on'),
   );
 }
 
@@ -130,7 +133,10 @@ function engineIssues(wanted: DesiredDns, facts: ReachableFacts, dns: DnsFacts, 
       snap
         ? msg`Docker was installed from snap, which configures and restarts it; daemon.json in /etc has no effect`
         : msg`without systemd, Raftyard cannot restart Docker Engine`,
-      msg`Use the distribution’s or Docker’s own package, or turn dns.containers off.`,
+      offering(
+        msg`Use the distribution’s or Docker’s own package, or turn dns.containers off.`,
+        'dns-containers-off',
+      ),
     );
     return;
   }
@@ -138,7 +144,10 @@ function engineIssues(wanted: DesiredDns, facts: ReachableFacts, dns: DnsFacts, 
     block(
       'dns-no-bridge',
       msg`Docker has no default bridge with an IPv4 address for containers to reach Consul on`,
-      msg`Remove \`"bridge": "none"\` from daemon.json, or turn dns.containers off.`,
+      offering(
+        msg`Remove \`"bridge": "none"\` from daemon.json, or turn dns.containers off.`,
+        'dns-containers-off',
+      ),
     );
   const file = engineFile(dns, facts.workdir.state?.dns);
   const now = factsOf(dns, file);
@@ -166,7 +175,7 @@ function resolvedIssues(node: DesiredNode, dns: DnsFacts, block: Block): void {
     block(
       'dns-no-resolved',
       msg`systemd-resolved is not running on this host, and it is required to forward a single domain to Consul`,
-      msg`Install and start systemd-resolved, or turn dns.hosts off.`,
+      offering(msg`Install and start systemd-resolved, or turn dns.hosts off.`, 'dns-hosts-off'),
     );
     return;
   }
@@ -174,32 +183,54 @@ function resolvedIssues(node: DesiredNode, dns: DnsFacts, block: Block): void {
     block(
       'dns-resolved-unused',
       msg`programs on this host do not use systemd-resolved: /etc/resolv.conf lists other servers`,
-      msg`Link /etc/resolv.conf to /run/systemd/resolve/stub-resolv.conf, or turn dns.hosts off.`,
+      offering(
+        msg`Link /etc/resolv.conf to /run/systemd/resolve/stub-resolv.conf, or turn dns.hosts off.`,
+        'dns-hosts-off',
+      ),
     );
   if (resolved.global.length > 0)
     block(
       'dns-resolved-global',
       msg`systemd-resolved sends all queries to ${resolved.global}, including those for .consul`,
-      msg`Set these servers on the link (netplan, NetworkManager, systemd-networkd) and not in resolved.conf, or turn dns.hosts off.`,
+      offering(
+        msg`Set these servers on the link (netplan, NetworkManager, systemd-networkd) and not in resolved.conf, or turn dns.hosts off.`,
+        'dns-hosts-off',
+      ),
     );
   const isOld = resolved.version > 0 && resolved.version < RESOLVED_PORTS;
   if (node.dns?.resolver?.hostPort && isOld)
     block(
       'dns-resolved-old',
-      msg`systemd ${resolved.version} can query DNS servers on port 53 only, where the resolver would send its queries back`,
-      msg`Set dns.localUpstream: false and name no loopback address in dns.upstream, or turn dns.hosts off.`,
+      keepCase(
+        msg`systemd ${resolved.version} can query DNS servers on port 53 only, where the resolver would send its queries back`,
+      ),
+      offering(
+        msg`Set dns.localUpstream: false and name no loopback address in dns.upstream, or turn dns.hosts off.`,
+        'dns-direct',
+        'dns-upstream',
+        'dns-hosts-off',
+      ),
     );
   if (node.dns?.resolver?.hostPort && dns.resolvers.length === 0 && resolved.sha256 === undefined)
     block(
       'dns-no-upstream',
       msg`systemd-resolved has no DNS server on a link, and would stop using its fallback servers`,
-      msg`Set DNS servers on the link (netplan, NetworkManager, systemd-networkd), or turn dns.hosts off.`,
+      offering(
+        msg`Set DNS servers on the link (netplan, NetworkManager, systemd-networkd), or turn dns.hosts off.`,
+        'dns-hosts-off',
+      ),
     );
   if (node.dns?.port !== 53 && isOld)
     block(
       'dns-resolved-old',
-      msg`systemd ${resolved.version} can query DNS servers on port 53 only, but Consul listens on port ${node.dns?.port ?? 8600}`,
-      msg`Turn dns.containers on, which makes Consul listen on port 53, or turn dns.hosts off.`,
+      keepCase(
+        msg`systemd ${resolved.version} can query DNS servers on port 53 only, but Consul listens on port ${node.dns?.port ?? 8600}`,
+      ),
+      offering(
+        msg`Turn dns.containers on, which makes Consul listen on port 53, or turn dns.hosts off.`,
+        'dns-containers-on',
+        'dns-hosts-off',
+      ),
     );
 }
 
@@ -237,13 +268,13 @@ export function dnsBlockers(node: DesiredNode, facts: ReachableFacts, adopted: b
     block(
       'dns-loop',
       msg`the resolver cannot forward to ${looping}, because those queries would come back to it`,
-      msg`Set other servers in dns.upstream.`,
+      offering(msg`Set other servers in dns.upstream.`, 'dns-upstream'),
     );
   if (upstream.length === 0)
     block(
       'dns-no-upstream',
       msg`this host has no upstream DNS server for other names: it lists only loopback addresses, or none`,
-      msg`Set the servers in dns.upstream.`,
+      offering(msg`Set the servers in dns.upstream.`, 'dns-upstream'),
     );
   return issues;
 }
@@ -272,7 +303,7 @@ export function dnsNotes(node: DesiredNode, facts: ReachableFacts, need: DnsNeed
             code: 'dns-upstream-moved' as const,
             host: node.host,
             message: msg`This host now uses the DNS servers ${dns.resolvers}, while its containers and Consul still use ${kept} for other names`,
-            hint: msg`Set the servers in dns.upstream.`,
+            hint: offering(msg`Set the servers in dns.upstream.`, 'dns-upstream'),
           },
         ]
       : []),

@@ -9,7 +9,7 @@ import type { PlanIssue } from '../../../plan/types.js';
 import { isOpenable } from '../../../shell/firewall.js';
 import { commandLine } from '../../../shell/quote.js';
 import { withRestartWarning } from '../../../text/docker-restart.js';
-import { msg, nameList, suggest } from '../../../text/index.js';
+import { msg, nameList, offering, suggest } from '../../../text/index.js';
 import { isIpAddress, isLoopback } from '../../../values/index.js';
 import { coversPort } from '../../../values/ports.js';
 import type { RemovalOptions } from '../../contract/plan.js';
@@ -81,7 +81,10 @@ function loopbackNameIssues(draft: Draft): readonly PlanIssue[] {
       severity: 'note',
       code: 'resolver-loopback-name',
       message: msg`A container that uses the resolver cannot reach its own host by name, because the host’s /etc/hosts maps that name to a loopback address: ${nameList(found.map(({ name }) => name))}`,
-      hint: msg`If a container needs that name, start it with an option such as \`${option}\`. To ask the upstream servers directly instead, set dns.localUpstream: false.`,
+      hint: offering(
+        msg`If a container needs that name, start it with an option such as \`${option}\`. To ask the upstream servers directly instead, set dns.localUpstream: false.`,
+        'dns-direct',
+      ),
     },
   ];
 }
@@ -117,7 +120,10 @@ function startNotes(draft: Draft): readonly PlanIssue[] {
       severity: 'note',
       code: 'resolver-short-names',
       message: msg`In containers, a name without a dot, such as web, resolves as a Consul service. While a container of that name restarts, its clients can connect to the service instead, and stay connected. Short names of your own network may stop resolving.`,
-      hint: msg`To use full names only, set dns.shortNames: false and dns.search: [].`,
+      hint: offering(
+        msg`To use full names only, set dns.shortNames: false and dns.search: [].`,
+        'dns-full-names',
+      ),
     });
   if (open.length > 0)
     issues.push({

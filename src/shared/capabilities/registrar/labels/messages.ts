@@ -1,5 +1,5 @@
 /** Messages for reasons and problems. The registrar does not import this file: its bundle has only the codes. */
-import { type Message, msg } from '../../../text/index.js';
+import { asNode, type Message, msg } from '../../../text/index.js';
 import type { RegistrarProblem } from './health.js';
 import { MAX_SERVICE_BYTES, MAX_SERVICES } from './mapping.js';
 import { MAX_META_LABELS, MAX_META_VALUE_BYTES } from './meta.js';
@@ -156,16 +156,16 @@ export function reasonMessage(reason: Reason): Message {
 export function problemMessage(node: string, problem: RegistrarProblem): Message {
   switch (problem.code) {
     case 'no-status':
-      return msg`The registrar on ${node} has not reported its status.`;
+      return msg`The registrar on ${asNode(node)} has not reported its status.`;
     case 'lagging':
-      return msg`The registrar on ${node} has not synchronized for ${problem.seconds} s.`;
+      return msg`The registrar on ${asNode(node)} has not synchronized for ${problem.seconds} s.`;
     case 'settings-invalid':
-      return msg`The registrar on ${node} cannot read its settings: ${problem.detail}`;
+      return msg`The registrar on ${asNode(node)} cannot read its settings: ${problem.detail}`;
     case 'engine-unreachable':
-      return msg`The registrar on ${node} cannot reach Docker: ${problem.detail}`;
+      return msg`The registrar on ${asNode(node)} cannot reach Docker: ${problem.detail}`;
     case 'agent-unreachable':
-      return msg`The registrar on ${node} cannot use its agent: ${problem.detail}`;
+      return msg`The registrar on ${asNode(node)} cannot use its agent: ${problem.detail}`;
     case 'token-refused':
-      return msg`Consul rejects the token of the registrar on ${node}: ${problem.detail}`;
+      return msg`Consul rejects the token of the registrar on ${asNode(node)}: ${problem.detail}`;
   }
 }

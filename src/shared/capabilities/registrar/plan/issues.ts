@@ -4,7 +4,7 @@ import type { DesiredNode } from '../../../desired/types.js';
 import { groupBy } from '../../../group-by.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import type { PlanIssue } from '../../../plan/types.js';
-import { type Message, msg, nameList, suggest } from '../../../text/index.js';
+import { type Message, msg, nameList, offering, suggest } from '../../../text/index.js';
 import type { Topology } from '../../../topology/types.js';
 import { parseImage, withoutDigest } from '../../../values/index.js';
 import { firstWith, has } from '../../../versions/index.js';
@@ -29,7 +29,7 @@ export function registrarBlocker(node: DesiredNode, facts: ReachableFacts): Plan
     code: 'registrar-version',
     host,
     message: msg`${node.node} runs Consul ${version}, and registering containers needs ${firstWith('key', 'services.meta')} or later`,
-    hint: msg`Upgrade Consul first, or remove registerContainers.`,
+    hint: offering(msg`Upgrade Consul first, or remove registerContainers.`, 'registrar'),
   };
 }
 
@@ -49,7 +49,11 @@ export const socketIssue = (topology: Topology, hosts: readonly string[]): PlanI
   message: msg`The registrar mounts the Docker socket on ${nameList(hosts)}, which gives it root access to the host. From then on, ${claims(topology)}.`,
   ...(topology.registerContainers?.services === undefined
     ? {
-        hint: msg`A container that claims a name receives its traffic, and images can carry labels too. To limit the names, set registerContainers.services.`,
+        anyName: true,
+        hint: offering(
+          msg`A container that claims a name receives its traffic, and images can carry labels too. To limit the names, set registerContainers.services.`,
+          'registrar-services',
+        ),
       }
     : {}),
 });
@@ -85,7 +89,10 @@ export function oldImageIssues(
     {
       ...note,
       message: msg`The document keeps the registrar on ${named}, and the default is now ${REGISTRAR_IMAGE}.`,
-      hint: msg`To update it, remove registerContainers.image. You can then pin the new image.`,
+      hint: offering(
+        msg`To update it, remove registerContainers.image. You can then pin the new image.`,
+        'registrar-image',
+      ),
     },
   ];
 }

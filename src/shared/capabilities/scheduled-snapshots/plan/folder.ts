@@ -6,7 +6,7 @@ import { type Draft, nodeWorkOf } from '../../../plan/draft.js';
 import { ownFolder } from '../../../plan/lost-data/facts.js';
 import type { PlanIssue } from '../../../plan/types.js';
 import { commandLine } from '../../../shell/quote.js';
-import { msg } from '../../../text/index.js';
+import { msg, offering } from '../../../text/index.js';
 import type { OnHost } from '../../contract/plan.js';
 
 /** Returns the conflict of a host whose timer would save into the folder of another cluster. */
@@ -23,7 +23,10 @@ export function foreignFolder({ node, facts }: OnHost): PlanIssue | null {
       found.owner === undefined
         ? msg`${folder} has snapshots of an unknown cluster`
         : msg`${folder} has the snapshots of another cluster`,
-    hint: msg`Move that directory elsewhere, or choose another working directory in the document.`,
+    hint: offering(
+      msg`Move that directory elsewhere, or choose another working directory in the document.`,
+      'workdir',
+    ),
   };
 }
 
