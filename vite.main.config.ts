@@ -1,7 +1,19 @@
+import { createHash } from 'node:crypto';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type Plugin } from 'vite';
 
 const path = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
+
+/** Returns a digest of the sources that can affect a plan. */
+function buildDigest(): string {
+  const hash = createHash('sha256');
+  for (const folder of ['src/main', 'src/registrar', 'src/shared'])
+    for (const name of readdirSync(path(folder), { recursive: true, encoding: 'utf8' }).sort())
+      if (/\.\w+$/.test(name)) hash.update(readFileSync(join(path(folder), name)));
+  return hash.digest('hex').slice(0, 16);
+}
 
 /** dockerode loads gRPC for BuildKit registry logins, which Raftyard does not use. It would take a third of the start-up time. */
 const withoutGrpc: Plugin = {
@@ -76,6 +88,7 @@ const commonJs: Plugin = {
  */
 export default defineConfig({
   plugins: [withoutGrpc, lazySegmenter, quietUrlParse, npmIgnore, commonJs],
+  define: { RAFTYARD_BUILD: JSON.stringify(buildDigest()) },
   ssr: { noExternal: true, external: ['electron'] },
   build: {
     ssr: true,

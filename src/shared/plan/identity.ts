@@ -7,6 +7,7 @@ import type { Topology } from '../topology/types.js';
 import { EFFECT_CODES } from './applications/codes.js';
 import { REGISTRATION_CODES } from './capability-data/registrar.js';
 import type { IssueCode } from './issue-codes.js';
+import { RELEASED_CODES } from './released-codes.js';
 import { STEP_KINDS } from './step-kinds.js';
 import type { Plan, PlanIssue, Step } from './types.js';
 
@@ -32,7 +33,7 @@ const TRANSIENT: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'work-unfinished',
   // Releases gave this another severity.
   'no-snapshot-timer',
-  // Saved plans of releases lack these.
+  // Plans that record no build lack these. A new code needs no entry.
   'application-services-stay',
   'dns-cut-off',
   'dns-names-end',
@@ -65,26 +66,32 @@ function issueKeys(issues: PlanContent['issues']): string[] {
   return [...new Set(keys)].sort();
 }
 
-/** Returns the steps' actions with the released wording of their scripts, and with its digests in the hosts' records. */
-function releasedActions(steps: PlanContent['steps']): Step['action'][] {
+type Rewording = (text: string) => string;
+
+/** Returns a script without its lines of comments, which change nothing that it does. Other files stay as they are. */
+const withoutComments: Rewording = (text) =>
+  text.startsWith('#!') ? text.replace(/\n[ \t]*#(?: .*)?(?=\n)/g, '') : text;
+
+/** Returns the steps' actions with their scripts in another wording, and with its digests in the hosts' records. */
+function rewordedActions(steps: PlanContent['steps'], reword: Rewording): Step['action'][] {
   const digests = new Map<string, string>();
   // Many hosts get the same scripts.
   const texts = new Map<string, string>();
-  const released = (content: string): string => {
+  const rewordedOnce = (content: string): string => {
     const digest = sha256Hex(content);
     const known = texts.get(digest);
     if (known !== undefined) return known;
-    const text = releasedText(content);
+    const text = reword(content);
     texts.set(digest, text);
     if (text !== content) digests.set(digest, sha256Hex(text));
     return text;
   };
   const reworded = steps.map(({ action }): Step['action'] => {
     if (action.kind === 'snapshot-timer' && typeof action.revoke === 'string')
-      return { ...action, revoke: releasedText(action.revoke) };
+      return { ...action, revoke: reword(action.revoke) };
     if ((action.kind !== 'file' && action.kind !== 'host-resolver') || typeof action.content !== 'string')
       return action;
-    return { ...action, content: released(action.content) };
+    return { ...action, content: rewordedOnce(action.content) };
   });
   const recorded = <File extends { readonly sha256: string }>(file: File): File => ({
     ...file,
@@ -110,7 +117,7 @@ const LONG_LIST = 32;
  */
 export function planId(plan: PlanContent): string {
   const { version, kind, clusterId, documentDigest, factsDigest } = plan;
-  const actions = releasedActions(plan.steps);
+  const actions = rewordedActions(plan.steps, releasedText);
   const steps = plan.steps.map(({ id, host, node, risk, needs, startAfter, turn }, index) => [
     id,
     host,
@@ -132,27 +139,44 @@ export function planId(plan: PlanContent): string {
   return digestOf([version, kind, clusterId, documentDigest, factsDigest, issues, parts]);
 }
 
+const isInformation = ({ severity }: Pick<PlanIssue, 'severity'>): boolean =>
+  severity === 'note' || severity === 'warning';
+
 /** Returns the digest of what a user approves: the document, the changes on hosts, and the issues that are more than information. */
-function approvalDigest({ kind, documentDigest, issues, steps }: PlanContent): string {
+function approvalDigest({ kind, documentDigest, issues, steps }: PlanContent, reword: Rewording): string {
   // Another version of Raftyard may have saved a kind of step that this one does not know.
   const changes = steps.filter(({ action }) => STEP_KINDS[action.kind]?.changesHost !== false);
   return digestOf([
     kind,
     documentDigest,
-    issueKeys(issues.filter(({ severity }) => severity !== 'note' && severity !== 'warning')),
-    releasedActions(changes).map((action, index) => digestOf([changes[index]?.host, action])),
+    issueKeys(issues.filter((issue) => !isInformation(issue))),
+    rewordedActions(changes, reword).map((action, index) => digestOf([changes[index]?.host, action])),
   ]);
 }
 
+/** A plan as it was read from a file. */
+export interface SavedContent {
+  readonly id: string;
+  /** Absent for the plans of releases that recorded no build. */
+  readonly savedBy?: 'this-build' | 'another-build' | undefined;
+}
+
 /**
- * Returns whether a saved plan is still valid, given the plan that was just computed. Earlier versions of Raftyard computed IDs in another
- * way, collected other facts and ran other checks, so their plans are valid as long as they make the same changes.
- * @param saved as read from a file; a malformed plan is not valid
+ * Returns whether a saved plan is still valid, given the plan that was just computed. Another build may collect other facts, run other
+ * checks and word its scripts differently, so its plan is valid as long as it makes the same changes.
+ * @param saved a malformed plan is not valid
  */
-export function isStillValid(saved: { readonly id: string }, current: Plan): boolean {
+export function isStillValid(saved: SavedContent, current: Plan): boolean {
   if (saved.id === current.id) return true;
-  if (!hasContent(saved) || (saved.large === current.large && planId(saved) === saved.id)) return false;
-  return approvalDigest(saved) === approvalDigest(current);
+  if (saved.savedBy === 'this-build' || !hasContent(saved)) return false;
+  const doesTheSame = (reword: Rewording): boolean =>
+    approvalDigest(saved, reword) === approvalDigest(current, reword);
+  if (saved.savedBy === 'another-build') return doesTheSame(withoutComments);
+  // The oldest releases computed IDs in another way.
+  if (saved.large !== current.large || planId(saved) !== saved.id) return doesTheSame(releasedText);
+  // The others required the same ID, but could not report what was added after them.
+  const issues = current.issues.filter((issue) => RELEASED_CODES.has(issue.code) || !isInformation(issue));
+  return issues.length < current.issues.length && planId({ ...current, issues }) === saved.id;
 }
 
 /** Checks only as much as the digests need: nothing of a saved plan is executed. */

@@ -2,9 +2,11 @@
 import { resolve } from 'node:path';
 import { RaftyardError } from '../../../shared/errors.js';
 import { jsonParts } from '../../../shared/json.js';
+import type { SavedContent } from '../../../shared/plan/identity.js';
 import type { PlanOptions } from '../../../shared/plan/index.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { msg } from '../../../shared/text/index.js';
+import { BUILD } from '../../lib/build.js';
 import { writeFileAtomic } from '../../store/atomic.js';
 import { cannotWrite } from '../../store/file-error.js';
 import { MAX_BYTES, readText } from '../../store/input-file.js';
@@ -12,6 +14,8 @@ import { MAX_BYTES, readText } from '../../store/input-file.js';
 /** File written by `plan --out`: enough to compute the plan again on any computer, and to check whether it is still valid. */
 interface PlanFile {
   readonly raftyardPlan: 1;
+  /** The build of Raftyard that saved it; absent in the files of earlier releases. */
+  readonly build: string;
   /** Path of the document; if the file no longer exists, `document` is used instead. */
   readonly file: string;
   readonly document: string;
@@ -21,7 +25,7 @@ interface PlanFile {
 
 /** A saved plan as it was read. Of the plan itself, only the ID is validated. */
 export interface SavedPlan extends Pick<PlanFile, 'file' | 'document' | 'options'> {
-  readonly plan: { readonly id: string };
+  readonly plan: SavedContent;
 }
 
 /** Why a saved plan is no longer valid. */
@@ -30,10 +34,11 @@ export const OUTDATED = msg`the document, the hosts or the options have changed 
 /** Saves a plan with its document. @throws RaftyardError usage if it would be too large to read again; io */
 export async function writeSavedPlan(
   path: string,
-  { file, document, options, plan }: Omit<PlanFile, 'raftyardPlan'>,
+  { file, document, options, plan }: Omit<PlanFile, 'raftyardPlan' | 'build'>,
 ): Promise<void> {
   const saved: PlanFile = {
     raftyardPlan: 1,
+    build: BUILD,
     file: resolve(file),
     document,
     options: {
@@ -86,6 +91,7 @@ export function parseSavedPlan(file: string, text: string): SavedPlan | null {
   const options = (saved.options ?? {}) as Partial<Record<keyof PlanOptions, unknown>>;
   if (typeof saved.file !== 'string' || typeof saved.document !== 'string' || typeof plan?.id !== 'string')
     throw new RaftyardError('usage', msg`${file} is not a complete plan`, { hint: msg`Plan again.` });
+  const savedBy = saved.build === BUILD ? 'this-build' : 'another-build';
   return {
     file: saved.file,
     document: saved.document,
@@ -96,6 +102,6 @@ export function parseSavedPlan(file: string, text: string): SavedPlan | null {
       snapshot: options.snapshot !== false,
       ...(options.limit === undefined ? {} : { limit: [options.limit].flat().map(String) }),
     },
-    plan: { ...plan, id: plan.id },
+    plan: { ...plan, id: plan.id, savedBy: saved.build === undefined ? undefined : savedBy },
   };
 }
