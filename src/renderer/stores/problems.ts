@@ -59,6 +59,7 @@ function currentEdits(): Edits {
     offers,
     hostOf: new Map(nodes.map(({ name = '', host = '' }) => [name, host])),
     wasRemoved: (node, address) => former.has(node) || addresses.has(address),
+    wasAdded: (node) => applied != null && !former.has(node),
     // Of edits made before the document was opened, only their existence is known.
     wasEdited: applied && edited && earlier === undefined ? editedNodes(applied, edited) : () => true,
     expected: new Set(applied && edited && expectedAfter(applied, edited)),

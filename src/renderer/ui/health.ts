@@ -29,6 +29,13 @@ export interface Health {
 /** Problems of this computer's access, not of the cluster. */
 const UNREAD: ReadonlySet<LiveProblemCode> = new Set(['access-limited', 'token-needed']);
 
+/** The pending changes that add a node or a datacenter. */
+const NOT_DEPLOYED: ReadonlySet<LiveProblemCode> = new Set([
+  'container-not-running',
+  'node-missing',
+  'stale',
+]);
+
 /** Returns what is wrong in a few words, for an error that leaves the cluster with its leader and its members. */
 function errorHeadline({ code, problems: [first] }: ProblemRow): Message {
   switch (code) {
@@ -96,7 +103,7 @@ export function healthOf(
       text: say(liveState.problems.length === 0 ? msg`connecting…` : msg`not connected`),
     };
   const { problems, pending } = diagnosisOf(liveState);
-  const unapplied = pending.filter(({ code }) => code === 'container-not-running' || code === 'stale');
+  const unapplied = pending.filter(({ code }) => NOT_DEPLOYED.has(code));
   const added = new Set(unapplied.map(({ node }) => node));
   const datacenters = liveState.datacenters.filter(({ name }) =>
     unapplied.every(({ code, datacenter }) => code !== 'stale' || datacenter !== name),
@@ -137,8 +144,8 @@ export function healthOf(
     const short = plural(down, msg`1 service down`, msg`${down} services down`);
     return { tone: 'warn', text: say(msg`${short} · Consul is healthy`), short: say(short), asOf };
   }
-  const hosts = liveState.problems.flatMap(({ code, host = '' }) =>
-    code === 'host-unreachable' ? [host] : [],
+  const hosts = liveState.problems.flatMap((one) =>
+    one.code === 'host-unreachable' && !pending.includes(one) ? [one.host ?? ''] : [],
   );
   if (hosts.length > 0) {
     const names = namesOr(hosts, msg`${hosts.length} hosts`);

@@ -12,6 +12,8 @@ export interface Edits {
   readonly hostOf: ReadonlyMap<string, string>;
   /** Returns whether a member that is not in the document was removed from it. */
   wasRemoved(node: string, address: string): boolean;
+  /** Returns whether a node is known to have been added since the last apply. */
+  wasAdded?(node: string): boolean;
   /** Returns whether a node, or the service with this ID on it, may have been edited since the last apply. */
   wasEdited(node: string, service?: string): boolean;
   /** Problems that are expected because a setting was changed since the last apply. */
@@ -31,13 +33,27 @@ export function isPendingChange(liveState: LiveState, edits: Edits): (problem: L
     liveState.wan.every(
       ({ a, b, state }) => a !== from || state !== 'cut' || isNewDatacenter(a) || isNewDatacenter(b),
     );
-  return ({ code, node = '', service, datacenter }) => {
+  // Its container is unknown while its host cannot be read, or has no Docker yet.
+  const isDrawn = (name: string): boolean =>
+    nodes.get(name)?.status === 'missing' && edits.wasAdded?.(name) === true;
+  const nodeOn = new Map([...edits.hostOf].map(([node, host]) => [host, node]));
+  return ({ code, node = '', host = '', service, datacenter }) => {
     switch (code) {
       case 'service-missing':
       case 'node-differs':
         return edits.wasEdited(node, service);
       case 'container-not-running':
         return isNew(node);
+      case 'resolver-down':
+      case 'registrar-down':
+      case 'registrar-lagging':
+      case 'env-file-outdated':
+        return isNew(node) || isDrawn(node) || edits.expected.has(code);
+      case 'node-missing':
+        return isDrawn(node);
+      case 'host-unreachable':
+      case 'docker-unavailable':
+        return isDrawn(nodeOn.get(host) ?? '');
       case 'not-in-topology':
         return edits.wasRemoved(node, nodes.get(node)?.address ?? '');
       case 'stale':

@@ -321,6 +321,25 @@ describe('an edit that is not applied yet', () => {
     expect(outcome(edited([...nodes, added]), seen)).toEqual({ problems: [], pending: ['node5'] });
   });
 
+  it.each(['resolver-down', 'registrar-down', 'env-file-outdated'] as const)(
+    'adds a node with %s, unlike a running node',
+    (code) => {
+      const document = edited([...nodes, added]);
+      const seen = withContainers(withDocument(healthy(), document), { node5: 'missing' });
+      const on = (node: string) => withFound(seen, [problem(code, { datacenter: 'dc1', node }, msg`down`)]);
+      expect(outcome(document, on('node5'))).toEqual({ problems: [], pending: ['node5', 'node5'] });
+      expect(outcome(document, on('node4'))).toEqual({ problems: [code], pending: ['node5'] });
+    },
+  );
+
+  it('adds a node on a host that cannot be read, unlike a node that was applied', () => {
+    const document = edited([...nodes, added]);
+    const seen = withHost(withDocument(healthy(), document), 'node5', { login: failed('no route') });
+    const known = { ...edits, hostOf: new Map([['node5', 'host-node5']]) };
+    expect(outcome(document, seen, { ...known, wasAdded: (node) => node === 'node5' }).problems).toEqual([]);
+    expect(outcome(document, seen, known).problems).toEqual(['host-unreachable']);
+  });
+
   it('adds a datacenter', () => {
     const document = { ...planned, datacenters: [...planned.datacenters, { name: 'dc2', nodes: [added] }] };
     const seen = withReadings(withContainers(withDocument(healthy(), document), { node5: 'missing' }), {
