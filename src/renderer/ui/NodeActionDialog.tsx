@@ -1,5 +1,6 @@
 import { Button, Group } from '@mantine/core';
 import { quorumAfterLosing } from '../../shared/live/index.js';
+import { namesAfterStopping } from '../../shared/live/stopped-agent.js';
 import { msg } from '../../shared/text/index.js';
 import {
   ACTION_LABELS,
@@ -56,7 +57,7 @@ function Confirmation({ operation, refusal, ...name }: NodeConfirmation) {
         ? costLabels(outlook.aliveAfter, outlook.voters)[outlook.writes]
         : losesVoter
           ? msg`The number of voters is unknown. Writes stop if the remaining servers have no quorum.`
-          : msg`Its services and checks are unavailable while it is down. The servers are not affected.`;
+          : msg`The servers are not affected.`;
   const refused = refusal !== undefined;
   const anyway = operation === 'stop' ? msg`Stop anyway` : msg`Restart anyway`;
   return (
@@ -67,6 +68,13 @@ function Confirmation({ operation, refusal, ...name }: NodeConfirmation) {
         <p className={styles.cost} data-writes={outlook?.writes}>
           {say(cost)}
         </p>
+      )}
+      {operation !== 'transfer' && (
+        <div data-testid="affected-names">
+          {namesAfterStopping(liveState, name).map((sentence) => (
+            <p key={sentence.template}>{say(sentence)}</p>
+          ))}
+        </div>
       )}
       <Group justify="flex-end" mt="md">
         {operation === 'restart' && (

@@ -13,7 +13,7 @@ import { isAboutList, isOfApplication, isVerdict, sparesConsul } from '../live/p
 import { dockerStarts, muting, ownRemedies, REMEDIES, type Remedy, remedyTest } from '../live/remedies.js';
 import { LEADERLESS } from '../live/status.js';
 import type { LiveProblem, LiveProblemCode, LiveState, ProblemSeverity } from '../live/types.js';
-import { causeOf, groupSimilar, type Message, msg } from '../text/index.js';
+import { causeOf, firstOf, groupSimilar, type Message, msg } from '../text/index.js';
 import { type Explained, explain, withCauses } from './causes.js';
 import type { LiveCase } from './rules/case.js';
 import { type Down, downAgents, isCutOff } from './rules/down.js';
@@ -133,6 +133,33 @@ function verdictRow({ details = [], ...verdict }: FoldedProblem): ProblemRow {
   };
 }
 
+/** The agent is down, but its host and the containers there may well run. */
+const ONLY_AGENT: ReadonlySet<Down['code']> = new Set(['agent-stopped', 'agent-crashed', 'no-agent']);
+
+/** Returns whether all instances that cause a verdict are on the agents of this cause. */
+function followsFrom(
+  { datacenter, nodes = [] }: LiveProblem,
+  { cause }: Explained,
+  down: ReadonlyMap<string, Down>,
+): boolean {
+  const isOwn = (node: string): boolean =>
+    (cause.node === node || cause.nodes?.includes(node) === true) &&
+    ONLY_AGENT.has(down.get(`${datacenter}/${node}`)?.code ?? 'unexplained');
+  return cause.datacenter === datacenter && nodes.length > 0 && nodes.every(isOwn);
+}
+
+/** Lists verdicts under the row of their cause, whose summary then names the services that are down. */
+function withVerdicts(row: ProblemRow, verdicts: readonly LiveProblem[]): ProblemRow {
+  const down = [
+    ...new Set(verdicts.flatMap(({ code, service = '' }) => (code === 'name-down' ? service : []))),
+  ];
+  return {
+    ...row,
+    problems: [...row.problems, ...verdicts],
+    ...(down.length > 0 && { summary: msg`${row.summary}; not answering: ${firstOf(down)}` }),
+  };
+}
+
 const RANK: Readonly<Record<ProblemSeverity, number>> = { error: 0, warning: 1, note: 2 };
 
 /** Failing services come first among the warnings, because applications notice them. */
@@ -157,7 +184,8 @@ export function problemRows(liveState: LiveState, edits: Edits): ProblemRows {
   const offers = edits.offers();
   const all = liveState.problems.filter(({ code }) => code !== 'unchecked');
   const isPending = canRun('apply', offers) ? isPendingChange(liveState, edits) : () => false;
-  const folded = foldedByName(all.filter((one) => !isPending(one)));
+  const current = all.filter((one) => !isPending(one));
+  const folded = foldedByName(current);
   const failures = folded.filter((one) => !isVerdict(one));
   const start: LiveCase = {
     at: Date.parse(liveState.asOf),
@@ -170,9 +198,18 @@ export function problemRows(liveState: LiveState, edits: Edits): ProblemRows {
   const { explained, rest } = explain(withCauses(start, LIVE_RULES));
   const down = new Map(downAgents(start).map((one) => [`${one.datacenter}/${one.node.name}`, one]));
   const hasOutage = failures.some(({ code }) => LEADERLESS.has(code));
+  // A service with failing checks or crashed containers has a cause of its own.
+  const failing = new Set(folded.filter(({ details = [] }) => details.length > 0).map(serviceKey));
+  const verdicts = current.filter((one) => isVerdict(one) && !failing.has(serviceKey(one)));
   const ofCauses = explained.flatMap((one) =>
-    one.cause.shownBy ? causeRow(one, one.cause.shownBy, down) : [],
+    one.cause.shownBy
+      ? withVerdicts(
+          causeRow(one, one.cause.shownBy, down),
+          verdicts.filter((verdict) => followsFrom(verdict, one, down)),
+        )
+      : [],
   );
+  const listed = new Set(ofCauses.flatMap(({ problems }) => problems.filter(isVerdict)));
   const others = rest.map((one) => ({
     ...rowOf(one, []),
     // No agent of this host is down, so only Raftyard is affected.
@@ -188,7 +225,9 @@ export function problemRows(liveState: LiveState, edits: Edits): ProblemRows {
   };
   const isCheck = ({ code }: ProblemRow): boolean => code === 'check-critical';
   const rows = [
-    ...folded.filter(isVerdict).map(verdictRow),
+    ...foldedByName(current.filter((one) => !listed.has(one)))
+      .filter(isVerdict)
+      .map(verdictRow),
     ...joinSimilar([...ofCauses.filter((row) => !isCheck(row)), ...others]),
     ...ofCauses.filter(isCheck),
   ];

@@ -64,6 +64,7 @@ describe('a server stopped from the app', () => {
     await page.getByTestId('stop-node3').click();
     const dialog = page.getByRole('dialog');
     await dialog.getByText('2 of 3 voters remain: losing one more stops writes.').waitFor();
+    await dialog.getByText('No service loses an instance.').waitFor();
     await page.getByTestId('confirm-operation').click();
     await canvas
       .status('node3')

@@ -287,6 +287,30 @@ it('explains the outdated checks of an agent by its rejected token', () => {
   ]);
 });
 
+describe('a name that is down', () => {
+  const rowsWith = (seen: Evidence, ...nodes: string[]) => {
+    const liveState = liveStateOf(seen);
+    const verdict = { ...problem('name-down', { datacenter: 'dc1', service: 'db' }, msg`db is down`), nodes };
+    return causes({ ...liveState, problems: [...liveState.problems, verdict] });
+  };
+
+  it('is listed under the stopped agent of its only instance', () => {
+    const [row, ...others] = rowsWith(without(['node4']), 'node4');
+    expect(others).toEqual([]);
+    expect(row?.summary).toBe('node4 is stopped; not answering: db');
+    expect(row?.problems.at(-1)?.code).toBe('name-down');
+    expect(row?.actions[0]).toBe('start');
+  });
+
+  it('keeps its own row if an instance fails elsewhere, or the whole host is lost', () => {
+    for (const rows of [
+      rowsWith(without(['node4']), 'node4', 'node1'),
+      rowsWith(without(['node4'], null), 'node4'),
+    ])
+      expect(rows.map(({ code }) => code)).toContain('name-down');
+  });
+});
+
 describe('an edit that is not applied yet', () => {
   const nodes = planned.datacenters[0]?.nodes ?? [];
   const added: PlannedNode = { name: 'node5', role: 'server', address: '10.0.0.5', host: 'host-node5' };
