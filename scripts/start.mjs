@@ -65,7 +65,9 @@ To use a virtual display: xvfb-run -a npm start`);
   }
   await setUp();
   await installElectronPackages();
-  const { executable, source } = await electronRuntime();
+  const { executable, source } = await electronRuntime({
+    ask: process.stdin.isTTY === true && process.stdout.isTTY === true,
+  });
   // The window then shows a warning.
   if (source === 'npm') process.env.RAFTYARD_FALLBACK_RUNTIME = '1';
   if (sandboxBlocked(executable)) {

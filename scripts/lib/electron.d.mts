@@ -5,6 +5,10 @@ export interface ElectronRuntime {
   readonly version: string | undefined;
   readonly source: 'environment' | 'electron package' | 'npm';
 }
-export function electronRuntime(options?: { forTests?: boolean }): Promise<ElectronRuntime>;
+export function electronRuntime(options?: { forTests?: boolean; ask?: boolean }): Promise<ElectronRuntime>;
+export function agreesToFallback(
+  input: NodeJS.ReadableStream,
+  output: NodeJS.WritableStream,
+): Promise<boolean>;
 export function findElectron(options?: { forTests?: boolean }): Promise<string>;
 export function executableIn(dist: string, platform?: NodeJS.Platform): string;

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { dirname, join, resolve } from 'node:path';
+import { createInterface } from 'node:readline/promises';
 import { cachedRuntime, npmRuntime, npmRuntimeFits } from './electron-npm.mjs';
 import { root, Stop } from './run.mjs';
 import { alone } from './setup.mjs';
@@ -150,14 +151,28 @@ async function download(tried, say) {
 const fallbackWarning = (tried) => `Cannot get Electron from ${tried.join('; ')}
 To download Electron from a mirror that you trust, set ELECTRON_MIRROR and run this again. In China, for example:
   export ELECTRON_MIRROR=https://npmmirror.com/mirrors/electron/
-Falling back to a third party's build of Electron 33, which gets no security updates. Use it with practice hosts only.`;
+The fallback is a third party's build of Electron 33, which gets no security updates. Use it with practice hosts only.`;
 
-async function fromNpm(tried, say, warn) {
+/** Asks whether to run the fallback. Only a yes agrees; the end of the input and Ctrl+C do not. */
+export async function agreesToFallback(input, output) {
+  const lines = createInterface({ input, output });
+  const closed = new Promise((done) => lines.once('close', () => done('')));
+  const question = lines.question('It can read your SSH keys and secrets. Run it anyway? [y/N] ');
+  const answer = await Promise.race([question.catch(() => ''), closed]);
+  lines.close();
+  return /^y(es)?$/i.test(answer.trim());
+}
+
+async function fromNpm(tried, say, { warn, ask }) {
   if (!npmRuntimeFits()) {
     tried.push('the development build from the npm registry: available only for Linux x64');
     return undefined;
   }
   if (warn) say(fallbackWarning(tried));
+  if (ask && !(await agreesToFallback(process.stdin, process.stdout))) {
+    tried.push('the development build from the npm registry: declined');
+    return undefined;
+  }
   try {
     return runtime(await npmRuntime(say), 'npm');
   } catch (error) {
@@ -175,12 +190,12 @@ const advice = `Try one of the following:
 /**
  * Returns the Electron runtime, downloading it if needed. Tries in order: RAFTYARD_ELECTRON (an executable) or ELECTRON_OVERRIDE_DIST_PATH
  * (a folder), the electron package, and, for development and tests on Linux x64, the npm registry.
- * @param {{ forTests?: boolean }} [options] forTests: print progress to standard error, since a test runner or another program may read
- * standard output
+ * @param {{ forTests?: boolean, ask?: boolean }} [options] forTests: print progress to standard error, since a test runner or another
+ * program may read standard output; ask: use the npm registry's build only if the user agrees
  * @returns {Promise<ElectronRuntime>}
  * @throws {Stop} with everything that was tried, and what to do
  */
-export async function electronRuntime({ forTests = false } = {}) {
+export async function electronRuntime({ forTests = false, ask = false } = {}) {
   const say = forTests ? (line) => console.error(line) : (line) => console.log(line);
   const ready = () => fromEnvironment() ?? fromPackage();
   const found = ready();
@@ -190,7 +205,7 @@ export async function electronRuntime({ forTests = false } = {}) {
     const now = ready();
     if (now !== undefined) return now;
     const tried = [];
-    const got = (await download(tried, say)) ?? (await fromNpm(tried, say, !forTests));
+    const got = (await download(tried, say)) ?? (await fromNpm(tried, say, { warn: !forTests, ask }));
     if (got !== undefined) return got;
     throw new Stop(`Cannot find or download Electron. Tried:\n  - ${tried.join('\n  - ')}\n${advice}`);
   });
