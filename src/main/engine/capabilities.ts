@@ -4,9 +4,9 @@ import type { CapabilityName, Parts } from '../../shared/capabilities/contract/i
 import { combined, hooks } from '../../shared/capabilities/contract/index.js';
 import type { StepKind } from '../../shared/plan/types.js';
 import { applicationsMain } from '../capabilities/applications/index.js';
-import { portGuardMain } from '../capabilities/port-guard/index.js';
 import type { MainPart } from '../capabilities/contract.js';
 import { dnsMain } from '../capabilities/dns/index.js';
+import { portGuardMain } from '../capabilities/port-guard/index.js';
 import { registrarMain } from '../capabilities/registrar/index.js';
 import { scheduledSnapshotsMain } from '../capabilities/scheduled-snapshots/index.js';
 import type { StepHandlers } from './apply/context.js';

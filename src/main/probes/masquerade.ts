@@ -78,7 +78,8 @@ export function parseMasquerade(
   const isDockers = (name = ''): boolean =>
     isGeneratedBridge(name) || [DEFAULT_BRIDGE, GATEWAY_BRIDGE, ...bridges].includes(name);
   const isOwn = (source: string): boolean =>
-    isLoopback(source.replace(/\/.*/, '')) || addresses.some((one) => sameAddress(one, withoutHostPrefix(source)));
+    isLoopback(source.replace(/\/.*/, '')) ||
+    addresses.some((one) => sameAddress(one, withoutHostPrefix(source)));
   /** The last case is Docker's rule for a container that calls its own published port. */
   const isForHost = ({ source, destination, towards, notTowards, isFromHost }: Match): boolean =>
     isFromHost ||

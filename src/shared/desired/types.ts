@@ -1,8 +1,8 @@
 /** Desired state of every host: the only source for plan and export. */
 
-import type { Opening, PrivateEntry } from '../topology/private-ports.js';
 import type { ConsulConfig } from '../topology/agent-config/values.js';
 import type { KeptSettings } from '../topology/kept-security.js';
+import type { Opening, PrivateEntry } from '../topology/private-ports.js';
 import type { HostRuntime } from '../topology/runtime.js';
 import type { SecurePart } from '../topology/secure-parts.js';
 import type { FirewallMode, Role } from '../topology/types.js';

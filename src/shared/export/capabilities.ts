@@ -1,11 +1,11 @@
 /** The capabilities in exports. No other file of this layer imports one. */
 
 import { applicationsExport } from '../capabilities/applications/export/index.js';
-import { portGuardExport } from '../capabilities/port-guard/export/index.js';
 import type { ExportPart, SetupPart } from '../capabilities/contract/export.js';
 import type { Parts } from '../capabilities/contract/index.js';
 import { hooks } from '../capabilities/contract/index.js';
 import { dnsExport } from '../capabilities/dns/export/index.js';
+import { portGuardExport } from '../capabilities/port-guard/export/index.js';
 import { registrarExport } from '../capabilities/registrar/export/index.js';
 import { scheduledSnapshotsExport } from '../capabilities/scheduled-snapshots/export/index.js';
 import type { DesiredNode } from '../desired/types.js';

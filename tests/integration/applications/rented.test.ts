@@ -379,7 +379,9 @@ more.it(
         ),
       );
     } finally {
-      await Promise.all([HOME, CALLER].map((host) => onRented(host, `dpkg --purge nftables; systemctl restart ${unit}`)));
+      await Promise.all(
+        [HOME, CALLER].map((host) => onRented(host, `dpkg --purge nftables; systemctl restart ${unit}`)),
+      );
     }
     await apply({});
   },

@@ -1,6 +1,6 @@
 /** The rule on servers whose catalog differs from the leader's. */
 import { complete, gapOf, partial, type Reading, visibleIn } from '../../reading.js';
-import { firstOf, msg } from '../../text/index.js';
+import { asNode, firstOf, msg } from '../../text/index.js';
 import { problem } from '../problems.js';
 import { type Cluster, type DatacenterScope, eachDatacenter, rule } from './rule.js';
 
@@ -47,7 +47,7 @@ export const AGREEMENT_RULE = rule({
           place,
           nodes.length === 0
             ? msg`the servers of ${place.datacenter} disagree: the catalog of the one that answers here differs from the leader’s for ${names}`
-            : msg`the servers of ${place.datacenter} disagree: the catalog on ${nodes} differs from the leader’s for ${names}`,
+            : msg`the servers of ${place.datacenter} disagree: the catalog on ${asNode(nodes)} differs from the leader’s for ${names}`,
           found.every(({ behind }) => behind)
             ? msg`A server lags behind. Check its disk and its network link to the leader.`
             : msg`Two clusters may have joined, and Consul does not merge their data. Save the leader’s data with consul snapshot save, and that of a server that differs with -stale. Then restore the snapshot that you want all servers to have.`,

@@ -1,6 +1,6 @@
 /** Applies the mutes of nodes, and reports the exact entries that should be removed. */
 import { groupBy } from '../../group-by.js';
-import { msg } from '../../text/index.js';
+import { asNode, msg } from '../../text/index.js';
 import { type Mute, namesNode } from '../../values/mutes.js';
 import { fatesOf } from '../names/recovery.js';
 import { lapsedText, pruneText } from '../names/text.js';
@@ -65,7 +65,7 @@ export function withNodeMutes(found: readonly LiveProblem[], cluster: Cluster): 
     if (mutes.some(isNamed)) {
       for (const one of own) replaced.set(one, []);
       const place = { datacenter, node, ...(host !== undefined && { host }) };
-      notes.push(problem('node-muted', place, msg`${node} is down, and the document mutes that`));
+      notes.push(problem('node-muted', place, msg`${asNode(node)} is down, and the document mutes that`));
     } else if (first !== undefined && !lapsed.some(isNamed)) {
       const entry: Mute = { ...(cluster.datacenters.length > 1 && { datacenter }), node, state: 'down' };
       replaced.set(first, [{ ...first, mutes: [entry] }]);

@@ -1,7 +1,7 @@
 /** Rules on what applications see: services, their health, and the agents that they query. */
 import { groupBy } from '../../group-by.js';
 import { complete, gapOf, partial, type Reading, visibleIn } from '../../reading.js';
-import { asNode, because, firstOf, type Message, msg, offering, suggest } from '../../text/index.js';
+import { asAgent, asNode, because, firstOf, type Message, msg, offering, suggest } from '../../text/index.js';
 import { responseHint } from '../check-response.js';
 import { type Evidence, isPending, PENDING } from '../evidence.js';
 import { SERF } from '../lookup.js';
@@ -215,8 +215,8 @@ export const SERVICE_RULES = [
             'dns-token-rejected',
             place,
             kind === 'dns'
-              ? msg`DNS queries fail on ${firstOf(nodes)}: Consul seems to reject the agent’s DNS token`
-              : msg`Consul rejects the default token of ${firstOf(nodes)}, so DNS queries and HTTP requests fail there unless they have another token`,
+              ? msg`DNS queries fail on ${asNode(firstOf(nodes))}: Consul seems to reject the agent’s DNS token`
+              : msg`Consul rejects the default token of ${asAgent(firstOf(nodes))}, so DNS queries and HTTP requests fail there unless they have another token`,
             replaceToken(kind),
           ),
           nodes,

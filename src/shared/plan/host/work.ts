@@ -3,8 +3,8 @@
 import type { DesiredNode } from '../../desired/types.js';
 import type { Message } from '../../text/index.js';
 import type { Lane } from '../builder.js';
-import type { GuardNeed } from '../capability-data/port-guard.js';
 import type { DnsNeed } from '../capability-data/dns.js';
+import type { GuardNeed } from '../capability-data/port-guard.js';
 import type { TimerNeed } from '../capability-data/scheduled-snapshots.js';
 import type { AddressChange } from '../cluster/address-types.js';
 import type { ContainerFacts, ReachableFacts } from '../facts.js';

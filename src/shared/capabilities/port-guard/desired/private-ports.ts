@@ -7,7 +7,12 @@ import { groupBy } from '../../../group-by.js';
 import { oncePer } from '../../../memo.js';
 import { allNodes, wanAddress } from '../../../topology/create.js';
 import { portOf } from '../../../topology/listen.js';
-import { CONSUL_ENTRY, type Opening, type PrivateEntry, portOfEntry } from '../../../topology/private-ports.js';
+import {
+  CONSUL_ENTRY,
+  type Opening,
+  type PrivateEntry,
+  portOfEntry,
+} from '../../../topology/private-ports.js';
 import type { Topology } from '../../../topology/types.js';
 import {
   canonicalAddress,
@@ -21,23 +26,25 @@ import type { Placement } from '../../contract/desired.js';
 /** RPC, LAN gossip, WAN gossip and DNS. A client has the same, so that a change of its role changes no rule. */
 const AGENT_PORTS = ['8300-8302', String(AGENT_DNS_PORT)];
 
-const clusterOf = oncePer((topology: Topology): Pick<DesiredPrivatePorts, 'admitted' | 'outsiders' | 'members'> => {
-  const { networks = [] } = topology;
-  const isInside = insideOf(networks);
-  const hosts = allNodes(topology).map(({ host }) => host);
-  const addresses = hosts.flatMap((host) => [host.advertise, wanAddress(host)]).map(canonicalAddress);
-  const own = new Set([...addresses, ...hosts.map(({ address }) => canonicalAddress(address))]);
-  return {
-    outsiders: networks.map(withoutHostPrefix).filter((one) => !own.has(one)),
-    admitted: [
-      ...new Set([...networks.map(withoutHostPrefix), ...addresses.filter((one) => !isInside(one))]),
-    ].sort(),
-    // With networks, a new client must change no other host.
-    members: hosts.map(({ name, address }) =>
-      networks.length > 0 ? { host: name } : { host: name, login: address },
-    ),
-  };
-});
+const clusterOf = oncePer(
+  (topology: Topology): Pick<DesiredPrivatePorts, 'admitted' | 'outsiders' | 'members'> => {
+    const { networks = [] } = topology;
+    const isInside = insideOf(networks);
+    const hosts = allNodes(topology).map(({ host }) => host);
+    const addresses = hosts.flatMap((host) => [host.advertise, wanAddress(host)]).map(canonicalAddress);
+    const own = new Set([...addresses, ...hosts.map(({ address }) => canonicalAddress(address))]);
+    return {
+      outsiders: networks.map(withoutHostPrefix).filter((one) => !own.has(one)),
+      admitted: [
+        ...new Set([...networks.map(withoutHostPrefix), ...addresses.filter((one) => !isInside(one))]),
+      ].sort(),
+      // With networks, a new client must change no other host.
+      members: hosts.map(({ name, address }) =>
+        networks.length > 0 ? { host: name } : { host: name, login: address },
+      ),
+    };
+  },
+);
 
 /** Returns one opening for each port or range, without the agent's ports. */
 function openingsOf(entries: readonly PrivateEntry[], consul: readonly string[]): Opening[] {

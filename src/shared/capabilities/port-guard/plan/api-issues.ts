@@ -2,7 +2,7 @@
 import { API_PORT } from '../../../consul/index.js';
 import type { Bridge } from '../../../desired/discovered.js';
 import type { PlanIssue } from '../../../plan/types.js';
-import { msg } from '../../../text/index.js';
+import { msg, offering } from '../../../text/index.js';
 import { isLoopback, isUnspecified, sameAddress } from '../../../values/index.js';
 import { firstWith, has } from '../../../versions/index.js';
 import type { OnHost, PlannedHost } from '../../contract/plan.js';
@@ -23,7 +23,7 @@ const portConflicts = ({ facts }: OnHost): Finding[] =>
       severity: 'conflict',
       code: 'port-taken',
       message: msg`${process} listens on ${address}:${API_PORT}, and api: containers reserves that port for the agent`,
-      hint: msg`Move it to another port, or use api: loopback.`,
+      hint: offering(msg`Move it to another port, or use api: loopback.`, 'api-loopback'),
     }));
 
 /** Returns why other machines may reach the API; undefined if the guard keeps them out. */
@@ -36,13 +36,13 @@ function unguarded({ node, facts }: OnHost, bridge: Bridge): Finding | undefined
     return {
       ...issue,
       message: msg`Docker’s default bridge ${bridge.interface} is also the host’s network: other machines on it can reach the API`,
-      hint: msg`Give Docker a bridge of its own, or use api: loopback.`,
+      hint: offering(msg`Give Docker a bridge of its own, or use api: loopback.`, 'api-loopback'),
     };
   if (facts.containerApi?.guard === 'impossible')
     return {
       ...issue,
       message: msg`Cannot set a drop rule because neither nft nor iptables works on this host: a machine that routes ${bridge.address} to this host can reach the API`,
-      hint: msg`Install nftables or iptables, or use api: loopback.`,
+      hint: offering(msg`Install nftables or iptables, or use api: loopback.`, 'api-loopback'),
     };
   if (facts.systemd) return undefined;
   return {
@@ -113,7 +113,10 @@ function findings(input: PlannedHost, stays: boolean): readonly (Finding | undef
         severity: 'blocker',
         code: 'api-no-bridge',
         message: msg`Docker has no default bridge with an IPv4 address for containers to reach Consul on`,
-        hint: msg`Remove \`"bridge": "none"\` from daemon.json, or use api: loopback.`,
+        hint: offering(
+          msg`Remove \`"bridge": "none"\` from daemon.json, or use api: loopback.`,
+          'api-loopback',
+        ),
       },
     ];
   return [

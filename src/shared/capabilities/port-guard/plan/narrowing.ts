@@ -8,7 +8,7 @@ import { type Draft, nodeWorkOf } from '../../../plan/draft.js';
 import type { NodeWork } from '../../../plan/host/work.js';
 import { isSampled, samplesOf } from '../../../plan/scale.js';
 import { commandLine } from '../../../shell/quote.js';
-import { msg, nameList } from '../../../text/index.js';
+import { msg, nameList, offering } from '../../../text/index.js';
 import { equal } from '../../../topology/compare.js';
 import { installedOn, notAdmitted } from './private-rules.js';
 import { addGuard } from './steps.js';
@@ -53,7 +53,11 @@ function refuseCutOff(builder: PlanBuilder, draft: Draft): void {
     severity: 'blocker',
     code: 'private-cut-off',
     message: msg`Making Consul’s ports private would disconnect members that are not in the document: ${nameList(cutOff)}`,
-    hint: msg`Add their hosts or their networks to the document, or remove consul from privatePorts.`,
+    hint: offering(
+      msg`Add their hosts or their networks to the document, or remove consul from privatePorts.`,
+      'networks',
+      'private-ports',
+    ),
   });
 }
 

@@ -4,7 +4,7 @@ import type { DesiredPrivatePorts, PrivateRules } from '../../../desired/types.j
 import { oncePer } from '../../../memo.js';
 import type { Facts, ReachableFacts } from '../../../plan/facts.js';
 import type { PlanIssue } from '../../../plan/types.js';
-import { firstOf, joinReasons, type Message, msg } from '../../../text/index.js';
+import { firstOf, joinReasons, type Message, msg, offering } from '../../../text/index.js';
 import { entryText, type Opening } from '../../../topology/private-ports.js';
 import { insideOf, subtractPorts } from '../../../values/index.js';
 import type { PlannedHost } from '../../contract/plan.js';
@@ -30,7 +30,11 @@ function toNetworks({ node, facts, all }: PlannedHost, { consul, ports }: Privat
     severity: 'confirm',
     code: 'private-networks',
     message: msg`Every machine in ${networks} can reach these private ports: ${[...ports, ...consul]}`,
-    hint: msg`To admit only the cluster’s hosts, remove networks from the document. To admit another machine to one port, use an entry such as ${entryText({ port: '5432', from: ['192.0.2.50'] })} in privatePorts.`,
+    hint: offering(
+      msg`To admit only the cluster’s hosts, remove networks from the document. To admit another machine to one port, use an entry such as ${entryText({ port: '5432', from: ['192.0.2.50'] })} in privatePorts.`,
+      'networks',
+      'private-ports',
+    ),
   };
 }
 
@@ -91,7 +95,10 @@ function gateway({ node, facts }: PlannedHost, { ports }: PrivateRules): Finding
     severity: 'confirm',
     code: 'private-gateway',
     message: msg`${node.host} masquerades for other machines, as a NAT gateway or a VPN server does. They will no longer reach the private ports of the other hosts through it`,
-    hint: msg`To keep a port of your own open to them, name their addresses in privatePorts, as in ${example}.`,
+    hint: offering(
+      msg`To keep a port of your own open to them, name their addresses in privatePorts, as in ${example}.`,
+      'private-ports',
+    ),
   };
 }
 

@@ -4,7 +4,7 @@ import type { PrivateRules } from '../../../desired/types.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import type { PlanIssue } from '../../../plan/types.js';
 import { isGeneratedBridge } from '../../../shell/bridge-rules.js';
-import { firstOf, type Message, msg } from '../../../text/index.js';
+import { firstOf, type Message, msg, offering } from '../../../text/index.js';
 import { coversPort, isPrivateAddress, subtractPorts } from '../../../values/index.js';
 import type { PlannedHost } from '../../contract/plan.js';
 import { guardLayout, removalCommands, WATCH_SECONDS } from '../desired/guard.js';
@@ -28,7 +28,7 @@ function sshPort(facts: ReachableFacts, entries: readonly string[]): Finding | u
     severity: 'blocker',
     code: 'private-ssh-port',
     message: msg`${String(port)} is the port of SSH: if it were private, nobody could log in to the hosts`,
-    hint: msg`Leave it out of privatePorts, and split a range that includes it.`,
+    hint: offering(msg`Leave it out of privatePorts, and split a range that includes it.`, 'private-ports'),
   };
 }
 
@@ -43,7 +43,7 @@ const unguarded = (ports: readonly string[], reason: Message): Finding =>
         severity: 'blocker',
         code: 'private-unguarded',
         message: msg`These ports cannot be private, because ${reason}: ${ports}`,
-        hint: msg`Correct that, or remove the ports from privatePorts.`,
+        hint: offering(msg`Correct that, or remove the ports from privatePorts.`, 'private-ports'),
       };
 
 /** Names what other machines can no longer reach. */
@@ -73,7 +73,7 @@ function opening(facts: ReachableFacts, rules: PrivateRules | undefined): Findin
     severity: 'confirm',
     code: 'private-opened',
     message: msg`No longer private, so any machine that reaches the host may connect: ${firstOf(users, SHOWN)}`,
-    hint: msg`To prevent that, keep these ports in privatePorts.`,
+    hint: offering(msg`To prevent that, keep these ports in privatePorts.`, 'private-ports'),
   };
 }
 
@@ -128,7 +128,10 @@ function leftByOther({ node, facts }: PlannedHost): Finding | undefined {
     severity: 'conflict',
     code: 'private-kept',
     message: msg`${layout.script} belongs to another cluster, and keeps these ports private: ${foreign.ports}`,
-    hint: msg`Choose another working directory. Or stop what uses these ports, and run this as root: ${removalCommands(layout).join('; ')}`,
+    hint: offering(
+      msg`Choose another working directory. Or stop what uses these ports, and run this as root: ${removalCommands(layout).join('; ')}`,
+      'workdir',
+    ),
   };
 }
 

@@ -4,7 +4,7 @@ import { oncePer } from '../../../memo.js';
 import type { Tunnel } from '../../../plan/capability-data/port-guard.js';
 import type { Facts, ReachableFacts } from '../../../plan/facts.js';
 import type { PlanIssue } from '../../../plan/types.js';
-import { type Message, msg } from '../../../text/index.js';
+import { type Message, msg, offering } from '../../../text/index.js';
 import { CONSUL_ENTRY, entryText, type PrivateEntry } from '../../../topology/private-ports.js';
 import { coversPort, insideOf, sameAddress, subtractPorts } from '../../../values/index.js';
 import type { PlannedHost } from '../../contract/plan.js';
@@ -49,7 +49,10 @@ function hintFor(entries: readonly PrivateEntry[], all: Facts, withCandidates: b
     if (typeof entry === 'string') return entry === CONSUL_ENTRY ? entry : subtractPorts([entry], open);
     return subtractPorts([entry.port], open).map((port) => entryText({ ...entry, port }));
   });
-  return msg`To keep the tunnel open, list only these in privatePorts: ${`[${left.join(', ')}]`}`;
+  return offering(
+    msg`To keep the tunnel open, list only these in privatePorts: ${`[${left.join(', ')}]`}`,
+    'private-ports',
+  );
 }
 
 const withPrograms = ({ listeners }: ReachableFacts, ports: readonly number[]): string[] =>
