@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { msg } from '../text/message.js';
 import {
+  CONSUL_ENTRY,
   canonicalAddress,
   canonicalNetwork,
   ipFamily,
@@ -18,8 +19,7 @@ import { network } from './settings-networks.js';
 import { show } from './text.js';
 import { refuse } from './text-shape.js';
 
-/** The entry that stands for the agents' RPC, gossip and DNS ports. */
-export const CONSUL_ENTRY = 'consul';
+export { CONSUL_ENTRY };
 
 /** What `init` and the window write. */
 export const NEW_PRIVATE_PORTS = [CONSUL_ENTRY];

@@ -1,5 +1,8 @@
 /** Lists of ports, whose entries are written `5432` or `6000-6099`. */
 
+/** The entry of `privatePorts` that stands for the agents' RPC, gossip and DNS ports. */
+export const CONSUL_ENTRY = 'consul';
+
 type Range = readonly [first: number, last: number];
 
 /** Returns the first and last port of an entry; undefined if it is none. */

@@ -2,7 +2,7 @@
 import { groupBy } from '../../group-by.js';
 import { directAdvice, FIXED_PORT_ADVICE } from '../../probes/reach-text.js';
 import { type Message, msg, suggest } from '../../text/index.js';
-import { CONSUL_ENTRY } from '../../topology/private-ports.js';
+import { CONSUL_ENTRY } from '../../values/index.js';
 import { problem } from '../problems.js';
 import type { PublicService } from '../survey.js';
 import { eachHost, type Rule, rule } from './rule.js';
