@@ -1,6 +1,6 @@
 /** Says who can reach a port, and what keeps it from being private. Pure. */
 
-import { firstOf, type Message, msg, plural } from '../text/index.js';
+import { firstOf, type Message, msg, plural, suggest } from '../text/index.js';
 import type { PortReach, Reach } from './reach.js';
 
 type Found = Partial<PortReach>;
@@ -22,7 +22,7 @@ export const reachText = (reach: Reach, admitted: readonly string[] = []): Messa
 export const FIXED_PORT_ADVICE = msg`Docker chooses its port anew at each start. To keep it private, publish a fixed port, and add that to privatePorts.`;
 
 export const directAdvice = (networks: readonly string[]): Message =>
-  msg`It is also open at its own address on ${networks}, where the host’s rules do not apply. To keep it private, disconnect it from there.`;
+  msg`It is also open at its own address on ${networks}, which the host’s rules do not cover. To keep it private, disconnect it from there.`;
 
 function among(all: readonly Found[], key: 'directNetworks' | 'gateways' | 'uncheckedHosts'): string[] {
   return [...new Set(all.flatMap((one) => one[key] ?? []))];
@@ -49,7 +49,7 @@ export function hostReachNotes(all: readonly Found[]): Message[] {
   return [
     ...among(all, 'gateways').map(
       (gateway) =>
-        msg`${gateway} masquerades for other machines, so they can reach this host’s private ports. Apply the document to stop that.`,
+        msg`${gateway} masquerades for other machines, so they can reach this host’s private ports. To stop that, apply the document${suggest('apply')}.`,
     ),
     ...(unchecked.length === 0 ? [] : [notChecked]),
   ];
