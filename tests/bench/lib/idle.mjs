@@ -13,21 +13,23 @@ const MOST_PERCENT = 0.3;
 const NFT_PACKAGES = 'nftables libedit2 libbsd0';
 const GUARD = '"$(cd /etc/systemd/system; echo raftyard-api-guard-*.service)"';
 
-/** Prints the last process ID, and the nanoseconds of the host and of its guard, before and after a pause. */
-const sampling = (seconds) => `unit=${GUARD}
-used() {
-  if [ -e /sys/fs/cgroup/cpu.stat ]; then read -r _ time <"/sys/fs/cgroup$1/cpu.stat" && echo "\${time}000"
-  else read -r time <"/sys/fs/cgroup/cpuacct$1/cpuacct.usage" && echo "$time"; fi 2>/dev/null || echo 0
-}
-for pause in ${seconds} 0; do
-  cat /proc/sys/kernel/ns_last_pid; used ''; used "/system.slice/$unit"; sleep $pause
-done`;
+/**
+ * Prints the last process ID, and the clock ticks of the host and of its guard, before and after a pause. The ticks of a process include
+ * those of its children that have ended.
+ */
+const sampling = (seconds) => `ticks() {
+  grep -l "$1" /proc/[0-9]*/cgroup | sed 's/cgroup$/stat/' | xargs -r cat | sed 's/.*) //' |
+    awk '{ sum += $12 + $13 + $14 + $15 } END { print sum + 0 }'
+} 2>/dev/null
+ticks .; ticks raftyard-api-guard; cat /proc/sys/kernel/ns_last_pid
+sleep ${seconds}
+last=$(cat /proc/sys/kernel/ns_last_pid); ticks .; ticks raftyard-api-guard; echo $last`;
 
 async function costOf(hosts, host, seconds) {
   const numbers = (await hosts.ssh(host, sampling(seconds), { shared: true })).trim().split('\n').map(Number);
-  const [processes, all, guard] = [0, 1, 2].map((index) => numbers[index + 3] - numbers[index]);
-  const percent = (nanoseconds) => nanoseconds / seconds / 1e7;
-  return { processes: (processes * 60) / seconds, all: percent(all), guard: percent(guard) };
+  const [all, guard, processes] = [0, 1, 2].map((index) => numbers[index + 3] - numbers[index]);
+  // A tick is a hundredth of a second.
+  return { processes: (processes * 60) / seconds, all: all / seconds, guard: guard / seconds };
 }
 
 async function installNft(hosts, host) {
@@ -43,11 +45,6 @@ async function defaultCluster(hosts, image, seconds) {
   await installNft(hosts, compared[1]);
   try {
     await (await initCluster(hosts, image)).apply();
-    for (const host of compared)
-      await hosts.ssh(
-        host,
-        `systemctl set-property --runtime ${GUARD} CPUAccounting=yes; systemctl restart ${GUARD}`,
-      );
     await sleep(SETTLE_MS);
     const costs = await Promise.all(compared.map((host) => costOf(hosts, host, seconds)));
     if (costs.some(({ guard }) => guard === 0)) throw new Error('The guard’s processor time cannot be read.');
@@ -86,6 +83,6 @@ export async function idlePart(hosts, image, rounds) {
   const both = (key, digits) => [iptables, nftables].map((cost) => cost[key].toFixed(digits)).join(' / ');
   return row('idle --consul FILE', 'A quiet host', verdicts, {
     result: `With iptables / nftables, a server starts ${both('processes', 0)} processes and threads a minute, and uses ${both('all', 1)}% of a core, of which the guard uses ${both('guard', 2)}%. A Swarm manager starts ${swarm.processes.toFixed(0)}, and uses ${swarm.all.toFixed(1)}%.`,
-    method: `Three hosts with firewalld run the default cluster of Consul ${image.split(':').at(-1)}, and then a Swarm without services. The kernel’s counters of a whole host and of the guard’s service are compared over ${seconds} s.`,
+    method: `Three hosts with firewalld run the default cluster of Consul ${image.split(':').at(-1)}, and then a Swarm without services. The kernel’s counters for all processes of a host, and for those of the guard, are compared over ${seconds} s.`,
   });
 }
