@@ -9,7 +9,7 @@ const PARTS = [
     budget: 5_600,
     paths: /^(README|docs\/install|docs\/guide\/en\/(first-cluster|containers|concepts|production))\.md$/,
   },
-  { name: 'the tasks', budget: 13_100, paths: /^docs\/guide\// },
+  { name: 'the tasks', budget: 12_700, paths: /^docs\/guide\// },
   {
     name: 'the generated reference',
     budget: 21_650,
@@ -17,13 +17,13 @@ const PARTS = [
   },
   { name: 'the evidence', budget: 2_200, paths: /^docs\/(benchmarks|compatibility)\.md$/ },
   { name: 'the changelog', budget: 300, paths: /^CHANGELOG\.md$/ },
-  { name: 'the page on updating', budget: 2_400, paths: /^docs\/updating\.md$/ },
+  { name: 'the page on updating', budget: 2_150, paths: /^docs\/updating\.md$/ },
   {
     name: 'the pages for contributors',
-    budget: 14_050,
+    budget: 13_650,
     paths: /^(CONTRIBUTING\.md$|docs\/(design|development)\/)/,
   },
-  { name: 'the written reference', budget: 32_450, paths: /./ },
+  { name: 'the written reference', budget: 30_600, paths: /./ },
 ];
 
 const pages = [
