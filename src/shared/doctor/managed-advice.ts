@@ -49,7 +49,7 @@ const SHARED: readonly (readonly [Message, ...FindingCode[]])[] = [
     'certificate-name',
     'certificate-ends',
   ],
-  [RESTORE_TOKEN, 'token-rejected', 'agent-token-denied'],
+  [RESTORE_TOKEN, 'token-rejected', 'agent-token-denied', 'dns-token-rejected'],
   [
     thenApply(msg`Set the host’s advertise to an address of its own that the other hosts can reach.`),
     'bind-address',

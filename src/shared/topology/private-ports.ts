@@ -82,6 +82,14 @@ const source: Rule = (text) => {
       code: CODE,
       message: msg`"${show(text)}" includes every address, so the port would not be private`,
     };
+  const [address] = text.split('/');
+  const meant = canonicalNetwork(text);
+  // The network would admit far more than the address.
+  if (meant !== undefined && network(text) !== undefined)
+    return {
+      code: 'bad-network',
+      message: msg`write ${address ?? ''} to admit one machine, or ${meant} to admit its whole network`,
+    };
   if (text.includes('/')) return network(text);
   return ipFamily(text) === undefined || isNotOneHost(text) || isUnspecified(text) || text.includes('%')
     ? {
@@ -102,7 +110,7 @@ function checkOpening({ port, from, ...others }: Record<string, unknown>, contex
     report(
       {
         code: CODE,
-        message: msg`must be a list of 1 to ${MAX_SOURCES} addresses or networks, such as [192.0.2.50]`,
+        message: msg`from must be a list of 1 to ${MAX_SOURCES} addresses or networks, such as [192.0.2.50]`,
       },
       'from',
     );

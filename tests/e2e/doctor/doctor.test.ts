@@ -53,7 +53,7 @@ it('names the cause, marks its node, and repairs it only as the user confirms', 
 
   const risk = doctor.part('risk-quorum-at-risk');
   await risk.getByTestId('doctor-mute').click();
-  await doctor.part('doctor-muted').filter({ hasText: 'mutes 1 risk' }).waitFor();
+  await doctor.part('doctor-muted').filter({ hasText: 'mutes 1 finding' }).waitFor();
   expect(await risk.count()).toBe(0);
   await doctor.part('doctor-muted').getByRole('button', { name: 'Undo' }).click();
   await risk.waitFor();

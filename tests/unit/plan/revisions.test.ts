@@ -178,3 +178,9 @@ describe('a document that matches an older revision', () => {
     expect(named(base, back, back)).toBeNull();
   });
 });
+
+it('names a private port that admits outside machines in words', () => {
+  const before = servers(1);
+  const after = { ...before, privatePorts: [{ port: '5432', from: ['192.0.2.50'] }] };
+  expect(documentChanges(before, after).map(({ key }) => key)).toEqual(['privatePorts.5432 from 192.0.2.50']);
+});

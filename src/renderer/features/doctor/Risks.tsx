@@ -82,7 +82,7 @@ export function Risks({ risks, muted, ...shared }: RisksProps) {
       </ul>
       {muted > 0 && (
         <p className={styles.muted} data-testid="doctor-muted">
-          {say(plural(muted, msg`The document mutes 1 risk.`, msg`The document mutes ${muted} risks.`))}
+          {say(plural(muted, msg`The document mutes 1 finding.`, msg`The document mutes ${muted} findings.`))}
           {edited === text && (
             <ActionButton label={msg`Undo`} size="compact-xs" onClick={() => useDocument.getState().undo()} />
           )}

@@ -19,9 +19,10 @@ type Keys = ReadonlyMap<string, string>;
 const isMapping = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null;
 
-/** Returns what identifies an item in a list: its ID or name, or else its value. */
+/** Returns what identifies an item in a list: its ID or name, a private port with its sources, or else its value. */
 function nameOf(item: unknown): string {
   if (!isMapping(item)) return String(item);
+  if (Array.isArray(item['from'])) return `${item['port']} from ${item['from'].join(' ')}`;
   const name = item['id'] ?? item['name'];
   return typeof name === 'string' ? name : JSON.stringify(item);
 }

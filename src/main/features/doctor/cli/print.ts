@@ -133,7 +133,11 @@ export function resultLines(result: DoctorResult, style: Style, options: PrintOp
   const closing = [
     ...(muted === 0
       ? []
-      : [style.say(plural(muted, msg`The document mutes 1 risk.`, msg`The document mutes ${muted} risks.`))]),
+      : [
+          style.say(
+            plural(muted, msg`The document mutes 1 finding.`, msg`The document mutes ${muted} findings.`),
+          ),
+        ]),
     ...notCheckedLines(unchecked, style, verbose),
   ];
   // Whatever is neither a fault nor was asked for shares a few lines.
