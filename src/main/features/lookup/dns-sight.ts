@@ -44,6 +44,18 @@ const keysIn = (read: Instances, isKept = (_one: RegisteredInstance) => true): S
   return all === undefined ? null : new Set(all.filter(isKept).map(instanceKey));
 };
 
+/** The healthy instances that the user's token reads at one server. */
+interface Sight {
+  /** null if the request failed. */
+  readonly keys: ReadonlySet<string> | null;
+  /** Consul says that ACLs removed entries. */
+  readonly filtered: boolean;
+}
+
+/** Returns whether a server is known to lack an instance. A filtered answer shows that only if the other is filtered too, or lacks it too. */
+const isAbsent = (key: string, at: Sight, other: Sight): boolean =>
+  at.keys?.has(key) === false && (!at.filtered || other.filtered || other.keys?.has(key) === false);
+
 const isAdmitted = ({ checks, nodeChecks }: RegisteredInstance): boolean =>
   [...checks, ...nodeChecks].every(({ status }) => status !== 'critical');
 
@@ -79,6 +91,11 @@ export async function readDnsSight(
     registered,
     mayHaveAcls && mayHaveDnsToken(asked),
   ]);
+  const asUser = async (stale: boolean): Promise<Sight> => {
+    let filtered = false;
+    const api = agent.apiWith({ onFiltered: () => (filtered = true) });
+    return { keys: keysIn(await attempt(read(api, stale)), isAdmitted), filtered };
+  };
   let seen = first;
   let missing = all.filter(isAdmitted).map(instanceKey);
   let outdated: string[] = [];
@@ -88,15 +105,16 @@ export async function readDnsSight(
     return missing.length > 0;
   };
   // Only ACLs hide an instance that the same server shows to the user's token before and after. Any other may just have changed.
-  const lookAgain = async (): Promise<void> => {
-    const atServer = keysIn(await attempt(read(agent.api, settings.allowStale)), isAdmitted);
+  const lookAgain = async (): Promise<boolean> => {
+    const server = await asUser(settings.allowStale);
     seen = await asDns();
-    const atLeader = keysIn(await attempt(read(agent.api, false)), isAdmitted);
+    const leader = await asUser(false);
     lacksAny();
-    missing = missing.filter((key) => atLeader?.has(key) !== false);
-    outdated = missing.filter((key) => atServer?.has(key) === false);
+    missing = missing.filter((key) => !isAbsent(key, leader, server));
+    outdated = missing.filter((key) => isAbsent(key, server, leader));
+    return missing.every((key) => server.keys?.has(key) && leader.keys?.has(key));
   };
-  if (lacksAny()) await pollUntil({ ...AGAIN, signal }, lookAgain, () => outdated.length === 0);
+  if (lacksAny()) await pollUntil({ ...AGAIN, signal }, lookAgain, (isSettled) => isSettled);
   const hidden = new Set(missing.filter((key) => !outdated.includes(key)));
   const listed = keysIn(seen);
   const tokenless =
