@@ -128,7 +128,7 @@ function tabOperations(shared: Shared, tab: Tab, questions: Questions, disconnec
     ...secretHandlers(cluster, tasks, dialogs),
     ...snapshotHandlers(cluster, tasks, dialogs),
     ...applicationHandlers(cluster, tasks),
-    ...registrarHandlers(cluster, tasks),
+    ...registrarHandlers(cluster, tasks, live.watched),
     ...tokenHandlers(cluster, tasks),
     ...rangeHandlers(tasks, dialogs),
     ...new LabSession(tasks, tab).handlers(),

@@ -133,6 +133,10 @@ class Connector implements HostConnector {
     };
   }
 
+  isOpen(host: Host): boolean {
+    return (this.#entries.get(host.name)?.ready?.client ?? null) !== null;
+  }
+
   fresh(): HostConnector {
     return new Connector(this.options, this.#secrets);
   }

@@ -169,6 +169,8 @@ export interface HostConnector {
   verifyServers?(connection: HostConnection, servers: readonly IdentifiedServer[]): Promise<void>;
   /** @throws RaftyardError host-unreachable, host-key-unknown, host-key-changed, auth-failed, timeout … */
   connect(host: Host, signal?: AbortSignal): Promise<HostLease>;
+  /** Returns whether `connect` would use a connection that is already open, and so needs no login. */
+  isOpen?(host: Host): boolean;
   /** Absent: no registry password is requested. */
   readonly registries?: RegistryPasswords;
   /** Returns a connector with the same passwords that logs in again. The caller must close it. Absent: no connection is kept open. */

@@ -24,6 +24,7 @@ const OPERATIONS: Partial<Record<Channel | Area, Operation>> = {
   export: 'export',
   kv: 'kv',
   live: 'status',
+  'live:containers': 'containers',
   'live:drift': 'drift',
   'live:maintenance': 'maintenance',
   'live:operate': 'restart',

@@ -223,6 +223,9 @@ export type ContainerDns = z.output<typeof containerDns>;
 /** A labeled container that does not provide its services. */
 const failedContainer = z.object({
   name,
+  /** Docker's full ID of a container that has crashed or exited. */
+  id: name.exactOptional(),
+  exitCode: number.exactOptional(),
   /** `exit`: it ended with an error, but nothing proves that it crashed. */
   kind: z.enum(['crash', 'exit', 'unregistered']),
   /** Its crash is that Docker could not start it. */

@@ -232,6 +232,18 @@ export interface ServerSet {
   readonly keysUnknown?: Text;
 }
 
+/** A labeled container that has ended with an error, keeps restarting, or could not be started. */
+export interface CrashedContainer {
+  /** Docker's full ID. */
+  readonly id: string;
+  readonly name: string;
+  readonly exitCode?: number;
+  /** When it crashed, in milliseconds since 1970 by its host's clock; absent if that is unknown. */
+  readonly endedAt?: number;
+  /** The names of the services that its labels define. */
+  readonly services: readonly string[];
+}
+
 export interface LiveProblem {
   readonly code: LiveProblemCode;
   readonly severity: ProblemSeverity;
@@ -263,6 +275,8 @@ export interface LiveProblem {
   readonly prune?: readonly Mute[];
   /** For `name-down`: its instances have left the catalog, so only this watcher knows of it. */
   readonly reaped?: true;
+  /** For `service-crashed` and `container-crashed`. */
+  readonly container?: CrashedContainer;
 }
 
 /** What an ACL token, or a load balancer, can make unavailable. `raft`: voters, quorum and autopilot. */

@@ -20,7 +20,7 @@ import type {
   ListedContainer,
 } from '../../../shared/capabilities/registrar/live/containers.js';
 import { OWN_LABELS } from '../../../shared/desired/own-containers.js';
-import { toEnvelope } from '../../../shared/errors.js';
+import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { visibleIn } from '../../../shared/reading.js';
 import { asNode, msg, type Text } from '../../../shared/text/index.js';
 import { type allNodes, locateNode } from '../../../shared/topology/index.js';
@@ -42,6 +42,9 @@ import { lastStatus, registrarHealth } from './health.js';
 import { readInterfaces } from './interfaces.js';
 import { type AgentView, listed, type Mapped, staleInstances } from './listing.js';
 import { type ExposedHost, exposureOf, HOSTS_AT_ONCE, withReach } from './reach.js';
+import type { RecentMembers } from './recent-members.js';
+
+const FREQUENT_READ_MS = 20_000;
 
 type Docker = Awaited<ReturnType<HostConnection['docker']>>;
 
@@ -169,11 +172,18 @@ async function withResolving(
   });
 }
 
+interface ReadOptions {
+  /** Selects containers, which are then listed without their reach. */
+  readonly isWanted?: (container: Named) => boolean;
+  /** Makes it a frequent read: it leaves out `resolves`, gives up on a slow host, and reuses what other members reported recently. */
+  readonly recent?: RecentMembers;
+}
+
 async function onHost(
   topology: Topology,
   node: Node & NodeLocation,
   connection: HostConnection,
-  isWanted: (container: Named) => boolean = () => true,
+  { isWanted = () => true, recent }: ReadOptions,
 ): Promise<Omit<HostContainers, 'host' | 'node' | 'datacenter'> & Pick<ExposedHost, 'inspected'>> {
   // Query the agent first, so that a container that starts in between appears unregistered instead of its instance appearing stale.
   const answer = await agentView(node, connection).catch((error: unknown) => toEnvelope(error));
@@ -199,7 +209,7 @@ async function onHost(
     inspected: mapped.flatMap(({ run }) => run ?? []),
     registrar: health?.state ?? 'off',
     ...(problem === undefined ? {} : { problem }),
-    containers: await withResolving(topology, node, connection, containers, mapped),
+    containers: recent ? containers : await withResolving(topology, node, connection, containers, mapped),
     stale: (agent === undefined ? [] : staleInstances(mapped, agent, declared)).map((one) => ({
       ...one,
       address: one.address || connection.host.advertise,
@@ -209,26 +219,29 @@ async function onHost(
 
 /**
  * Returns the containers on the hosts of these nodes. A host that cannot be read is listed with its problem.
- * @param isWanted selects containers, which are then listed without their reach
  * @throws RaftyardError cancelled
  */
 export async function readHosts(
   topology: Topology,
   nodes: ReturnType<typeof allNodes>,
   context: HostContext,
-  isWanted?: (container: Named) => boolean,
+  options: ReadOptions = {},
 ): Promise<HostContainers[]> {
+  const { isWanted, recent } = options;
   const hosts = await new PQueue({ concurrency: HOSTS_AT_ONCE }).addAll(
     nodes.map(({ datacenter, node, host }) => async (): Promise<ExposedHost> => {
       const place = { host: host.name, node: node.name, datacenter: datacenter.name };
       const located = { ...node, datacenter: datacenter.name, address: host.advertise };
       try {
-        return await withHost(host, context, async (connection) => {
-          const { inspected, ...found } = await onHost(topology, located, connection, isWanted);
+        const read = withHost(host, context, async (connection) => {
+          const { inspected, ...found } = await onHost(topology, located, connection, options);
           const exposure =
             isWanted === undefined ? await exposureOf(connection, found.containers, inspected) : undefined;
           return { listing: { ...place, ...found }, inspected, exposure };
         });
+        const found = await (recent ? inTime(FREQUENT_READ_MS, read) : read);
+        if (found === undefined) throw new RaftyardError('timeout', msg`${host.name} did not answer in time`);
+        return found;
       } catch (error) {
         const problem = toEnvelope(error, host.name).message;
         const listing = { ...place, registrar: 'unknown' as const, problem, containers: [], stale: [] };
@@ -238,6 +251,6 @@ export async function readHosts(
   );
   stopIfAborted(context);
   return isWanted === undefined
-    ? await withReach(topology, hosts, context)
+    ? await withReach(topology, hosts, context, recent)
     : hosts.map(({ listing }) => listing);
 }

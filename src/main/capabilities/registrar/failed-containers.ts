@@ -94,6 +94,8 @@ export async function failedContainers(
     return [
       {
         name,
+        id,
+        exitCode: crash.exitCode,
         kind: crash.cause === 'unknown' ? 'exit' : 'crash',
         ...(crash.cause === 'start-failed' && { notStarted: true }),
         message: crashText(subject, crash),

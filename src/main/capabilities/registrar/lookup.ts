@@ -19,8 +19,9 @@ export async function missingContainers(
   if (question.kind !== 'service' || !isShort) return { notes: [] };
   const service = question.service.toLowerCase();
   const nodes = allNodes(topology).filter((one) => one.datacenter.name === datacenter);
-  const hosts = await readHosts(topology, nodes, context, ({ names, services }) =>
-    [...names, ...services.map(({ Name }) => Name.toLowerCase())].includes(service),
-  );
+  const hosts = await readHosts(topology, nodes, context, {
+    isWanted: ({ names, services }) =>
+      [...names, ...services.map(({ Name }) => Name.toLowerCase())].includes(service),
+  });
   return { notes: containerNotes(service, hosts) };
 }

@@ -6,17 +6,18 @@ import type {
   HostContainers,
   ListedContainer,
 } from '../../../shared/capabilities/registrar/live/containers.js';
-import { membersAmong } from '../../../shared/probes/members.js';
+import { type MemberFacts, membersAmong } from '../../../shared/probes/members.js';
 import { type Members, NO_MEMBERS, type PortReach, reachOf } from '../../../shared/probes/reach.js';
 import { visibleIn } from '../../../shared/reading.js';
 import { allNodes } from '../../../shared/topology/index.js';
-import type { Topology } from '../../../shared/topology/types.js';
+import type { Host, Topology } from '../../../shared/topology/types.js';
 import { attempt } from '../../consul/reading.js';
 import type { HostConnection } from '../../host/types.js';
 import { type HostContext, withHost } from '../../host/with-host.js';
 import { isOnHostNetwork, publishedPortsOf } from '../../probes/entrances.js';
 import { type Exposure, readExposure } from '../../probes/reach.js';
 import { scriptRunner } from '../../probes/unprompted.js';
+import { RecentMembers } from './recent-members.js';
 
 export const HOSTS_AT_ONCE = 32;
 
@@ -87,18 +88,22 @@ export async function withReach(
   topology: Topology,
   hosts: readonly ExposedHost[],
   context: HostContext,
+  recent = new RecentMembers(),
 ): Promise<HostContainers[]> {
   const read = new Map(hosts.map(({ listing, exposure }) => [listing.host, exposure]));
   const members = allNodes(topology).map(({ host }) => host);
   const readsOthers = members.length > hosts.length && hosts.some(hasPrivatePort);
+  for (const [host, exposure] of read) if (exposure !== undefined) recent.note(host, exposure.member);
+  const readOther = async (host: Host): Promise<MemberFacts | undefined> =>
+    visibleIn(await attempt(withHost(host, context, (connection) => exposureOf(connection, [], []))))?.member;
   const facts = await new PQueue({ concurrency: HOSTS_AT_ONCE }).addAll(
-    members.map((host) => async () => {
-      const exposure =
+    members.map((host) => async () => ({
+      host,
+      facts:
         read.has(host.name) || !readsOthers
-          ? read.get(host.name)
-          : visibleIn(await attempt(withHost(host, context, (connection) => exposureOf(connection, [], []))));
-      return { host, facts: exposure?.member };
-    }),
+          ? read.get(host.name)?.member
+          : await recent.of(host.name, () => readOther(host)),
+    })),
   );
   const membersOf = membersAmong(facts);
   return hosts.map((host) => judged(host, membersOf(host.listing.host)));

@@ -1,5 +1,6 @@
 /** The rule on labeled containers that crashed or cannot be registered. */
 import { msg } from '../../text/index.js';
+import { defined } from '../../values/defined.js';
 import { failureAdvice } from '../container-advice.js';
 import { instancesOfCrash } from '../names/crashes.js';
 import { judgedInstance } from '../names/index.js';
@@ -13,16 +14,19 @@ export const FAILED_CONTAINER_RULE: Rule = rule({
   needs: ({ failedContainers }) => failedContainers && { failedContainers },
   check: ({ failedContainers }, { host, ofNode }, { evidence }) =>
     failedContainers.flatMap((container) => {
-      const { name, kind, message, services } = container;
+      const { id, name, kind, message, services, exitCode, endedAt } = container;
       const place = { ...ofNode, host, ...(services[0] !== undefined && { service: services[0] }) };
       if (kind === 'unregistered') return problem('container-unregistered', place, message);
       const hint = failureAdvice(name, container.notStarted);
+      const crashed =
+        id === undefined ? {} : { container: { id, name, ...defined({ exitCode, endedAt }), services } };
       const lost = instancesOfCrash(container).flatMap(({ service, id }) =>
         judgedInstance(evidence, { ...ofNode, service, id })?.reported === 'down' ? service : [],
       );
-      if (lost.length === 0) return problem('container-crashed', place, message, hint);
-      return [...new Set(lost)].map((service) =>
-        problem('service-crashed', { ...place, service }, message, hint),
-      );
+      if (lost.length === 0) return { ...problem('container-crashed', place, message, hint), ...crashed };
+      return [...new Set(lost)].map((service) => ({
+        ...problem('service-crashed', { ...place, service }, message, hint),
+        ...crashed,
+      }));
     }),
 });
