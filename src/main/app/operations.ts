@@ -33,6 +33,7 @@ import { keyHandlers } from '../operations/kv/ipc/index.js';
 import { maintenanceHandlers } from '../operations/maintenance/ipc/index.js';
 import { secretHandlers } from '../operations/secrets/ipc/index.js';
 import { snapshotHandlers } from '../operations/snapshot/ipc/index.js';
+import { startContainerHandlers } from '../operations/start-container/ipc/index.js';
 import { nodeHandlers } from '../operations/start-stop/ipc/index.js';
 import { tokenHandlers } from '../operations/token/ipc/index.js';
 import { upgradeHandlers } from '../operations/upgrade/ipc/index.js';
@@ -135,6 +136,7 @@ function tabOperations(shared: Shared, tab: Tab, questions: Questions, disconnec
     ...live.handlers(),
     ...logs.handlers(),
     ...nodeHandlers(cluster, tasks, live.watched),
+    ...startContainerHandlers(cluster, tasks, live.watched),
     ...maintenanceHandlers(cluster, tasks, live.watched),
     ...lookupHandlers(cluster, tasks, live.watched),
     ...driftHandlers(cluster, live.watched),

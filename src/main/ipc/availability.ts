@@ -25,6 +25,8 @@ const OPERATIONS: Partial<Record<Channel | Area, Operation>> = {
   kv: 'kv',
   live: 'status',
   'live:containers': 'containers',
+  'live:start-container': 'containers',
+  'live:await-container': 'containers',
   'live:drift': 'drift',
   'live:maintenance': 'maintenance',
   'live:operate': 'restart',

@@ -25,6 +25,7 @@ export const OPERATIONS = {
   'secrets-replace': () => import('./secrets/definition.js'),
   'snapshot-delete': () => import('./snapshot/delete/definition.js'),
   'snapshot-restore': () => import('./snapshot/definition.js'),
+  'start-container': () => import('./start-container/definition.js'),
   'start-docker': () => import('./start-docker/definition.js'),
   'start-stop': () => import('./start-stop/definition.js'),
   token: () => import('./token/definition.js'),

@@ -10,6 +10,7 @@ import { PullDialogs } from '../features/pull/index.js';
 import { ReplaceAllDialog } from '../features/rotate/ReplaceAllDialog.js';
 import { ReclaimDialog } from '../features/secrets/ReclaimDialog.js';
 import { SettingsDialogs } from '../features/settings/index.js';
+import { StartContainerDialog } from '../features/start-container/StartContainerDialog.js';
 import { TokenDialog } from '../features/token/TokenDialog.js';
 import { UpgradeDialog } from '../features/upgrade/UpgradeDialog.js';
 import { WelcomeDialogs } from '../features/welcome/index.js';
@@ -27,6 +28,7 @@ export function Dialogs() {
   const replacing = usePageDialog('replace-all') !== null;
   const creatingToken = usePageDialog('token') !== null;
   const changing = usePageDialog('instances');
+  const starting = usePageDialog('start-container');
   return (
     <>
       <WelcomeDialogs />
@@ -39,6 +41,7 @@ export function Dialogs() {
       {replacing && <ReplaceAllDialog />}
       {creatingToken && <TokenDialog />}
       {changing !== null && <ChangeInstances {...changing} />}
+      {starting !== null && <StartContainerDialog {...starting} />}
       <DoctorDialogs />
       <PullDialogs />
       <DestroyDialog />

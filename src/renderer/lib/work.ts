@@ -20,6 +20,7 @@ const TITLES: Partial<Record<Channel, Message>> = {
   'doctor:repair': WORKING,
   'live:change-instances': WORKING,
   'live:maintenance': WORKING,
+  'live:start-container': WORKING,
   'token:create': WORKING,
   'range:up': WORKING,
   'range:down': WORKING,

@@ -57,6 +57,16 @@ const problem = schemaOf<LiveProblem>()(
     tags: names.exactOptional(),
     nodes: names.exactOptional(),
     reaped: z.literal(true).exactOptional(),
+    container: z
+      .object({
+        id: name,
+        name,
+        exitCode: number.exactOptional(),
+        endedAt: time.exactOptional(),
+        restarting: z.literal(true).exactOptional(),
+        services: names,
+      })
+      .exactOptional(),
   }),
 );
 
@@ -226,6 +236,8 @@ const failedContainer = z.object({
   /** Docker's full ID of a container that has crashed or exited. */
   id: name.exactOptional(),
   exitCode: number.exactOptional(),
+  /** Docker starts it again by itself. */
+  restarting: z.literal(true).exactOptional(),
   /** `exit`: it ended with an error, but nothing proves that it crashed. */
   kind: z.enum(['crash', 'exit', 'unregistered']),
   /** Its crash is that Docker could not start it. */

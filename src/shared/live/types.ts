@@ -240,6 +240,8 @@ export interface CrashedContainer {
   readonly exitCode?: number;
   /** When it crashed, in milliseconds since 1970 by its host's clock; absent if that is unknown. */
   readonly endedAt?: number;
+  /** Present if Docker starts it again by itself. */
+  readonly restarting?: true;
   /** The names of the services that its labels define. */
   readonly services: readonly string[];
 }

@@ -11,6 +11,7 @@ import * as review from '../../../src/main/operations/maintenance/instances/revi
 import type { OPERATIONS, RequestOf } from '../../../src/main/operations/registry.js';
 import * as restarting from '../../../src/main/operations/restart/preflight.js';
 import * as onHosts from '../../../src/main/operations/snapshot/on-hosts.js';
+import * as crashed from '../../../src/main/operations/start-container/crashed.js';
 import { evaluate } from '../../../src/shared/doctor/index.js';
 import { parseReport } from '../../../src/shared/doctor/report.js';
 import { consulCall } from '../../../src/shared/operations/consul/consul-arguments.js';
@@ -202,6 +203,14 @@ export const CASES: { readonly [N in Name]: Case<RequestOf<N>> } = {
     locks: true,
     recordedAs: 'restore',
     command: ['snapshot', 'restore', 'FILE', REAL],
+  },
+  'start-container': {
+    request: () => {
+      vi.spyOn(crashed, 'readCrashed').mockResolvedValue({ services: [], instances: [] });
+      return { host: 'docker02', id: 'a'.repeat(64), name: 'mailer', confirmed: [] };
+    },
+    locks: false,
+    recordedAs: 'start',
   },
   'start-docker': { request: () => ({ host: 'docker02' }), locks: true, recordedAs: 'start' },
   'start-stop': {

@@ -44,7 +44,7 @@ import { type AgentView, listed, type Mapped, staleInstances } from './listing.j
 import { type ExposedHost, exposureOf, HOSTS_AT_ONCE, withReach } from './reach.js';
 import type { RecentMembers } from './recent-members.js';
 
-const FREQUENT_READ_MS = 20_000;
+const QUICK_READ_MS = 20_000;
 
 type Docker = Awaited<ReturnType<HostConnection['docker']>>;
 
@@ -175,7 +175,9 @@ async function withResolving(
 interface ReadOptions {
   /** Selects containers, which are then listed without their reach. */
   readonly isWanted?: (container: Named) => boolean;
-  /** Makes it a frequent read: it leaves out `resolves`, gives up on a slow host, and reuses what other members reported recently. */
+  /** Leaves out `resolves`, and gives up on a slow host. */
+  readonly isQuick?: boolean;
+  /** What the hosts that are not listed reported to an earlier read. */
   readonly recent?: RecentMembers;
 }
 
@@ -183,7 +185,7 @@ async function onHost(
   topology: Topology,
   node: Node & NodeLocation,
   connection: HostConnection,
-  { isWanted = () => true, recent }: ReadOptions,
+  { isWanted = () => true, isQuick }: ReadOptions,
 ): Promise<Omit<HostContainers, 'host' | 'node' | 'datacenter'> & Pick<ExposedHost, 'inspected'>> {
   // Query the agent first, so that a container that starts in between appears unregistered instead of its instance appearing stale.
   const answer = await agentView(node, connection).catch((error: unknown) => toEnvelope(error));
@@ -209,7 +211,7 @@ async function onHost(
     inspected: mapped.flatMap(({ run }) => run ?? []),
     registrar: health?.state ?? 'off',
     ...(problem === undefined ? {} : { problem }),
-    containers: recent ? containers : await withResolving(topology, node, connection, containers, mapped),
+    containers: isQuick ? containers : await withResolving(topology, node, connection, containers, mapped),
     stale: (agent === undefined ? [] : staleInstances(mapped, agent, declared)).map((one) => ({
       ...one,
       address: one.address || connection.host.advertise,
@@ -227,7 +229,7 @@ export async function readHosts(
   context: HostContext,
   options: ReadOptions = {},
 ): Promise<HostContainers[]> {
-  const { isWanted, recent } = options;
+  const { isWanted, isQuick, recent } = options;
   const hosts = await new PQueue({ concurrency: HOSTS_AT_ONCE }).addAll(
     nodes.map(({ datacenter, node, host }) => async (): Promise<ExposedHost> => {
       const place = { host: host.name, node: node.name, datacenter: datacenter.name };
@@ -239,7 +241,7 @@ export async function readHosts(
             isWanted === undefined ? await exposureOf(connection, found.containers, inspected) : undefined;
           return { listing: { ...place, ...found }, inspected, exposure };
         });
-        const found = await (recent ? inTime(FREQUENT_READ_MS, read) : read);
+        const found = await (isQuick ? inTime(QUICK_READ_MS, read) : read);
         if (found === undefined) throw new RaftyardError('timeout', msg`${host.name} did not answer in time`);
         return found;
       } catch (error) {

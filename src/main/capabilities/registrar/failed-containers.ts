@@ -96,6 +96,7 @@ export async function failedContainers(
         name,
         id,
         exitCode: crash.exitCode,
+        ...(run.State.Running && { restarting: true }),
         kind: crash.cause === 'unknown' ? 'exit' : 'crash',
         ...(crash.cause === 'start-failed' && { notStarted: true }),
         message: crashText(subject, crash),

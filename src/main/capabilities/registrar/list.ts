@@ -55,7 +55,14 @@ export async function pollContainers(
       },
       close: () => connector.close(),
     };
-    return { hosts: await readHosts(topology, nodes, { connector: open }, { recent: recentIn(topology) }) };
+    return {
+      hosts: await readHosts(
+        topology,
+        nodes,
+        { connector: open },
+        { isQuick: true, recent: recentIn(topology) },
+      ),
+    };
   };
   return await cluster.ask(topology, read, { unlock: false }).finally(release);
 }

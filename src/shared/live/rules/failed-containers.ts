@@ -14,12 +14,14 @@ export const FAILED_CONTAINER_RULE: Rule = rule({
   needs: ({ failedContainers }) => failedContainers && { failedContainers },
   check: ({ failedContainers }, { host, ofNode }, { evidence }) =>
     failedContainers.flatMap((container) => {
-      const { id, name, kind, message, services, exitCode, endedAt } = container;
+      const { id, name, kind, message, services, exitCode, endedAt, restarting } = container;
       const place = { ...ofNode, host, ...(services[0] !== undefined && { service: services[0] }) };
       if (kind === 'unregistered') return problem('container-unregistered', place, message);
       const hint = failureAdvice(name, container.notStarted);
       const crashed =
-        id === undefined ? {} : { container: { id, name, ...defined({ exitCode, endedAt }), services } };
+        id === undefined
+          ? {}
+          : { container: { id, name, ...defined({ exitCode, endedAt, restarting }), services } };
       const lost = instancesOfCrash(container).flatMap(({ service, id }) =>
         judgedInstance(evidence, { ...ofNode, service, id })?.reported === 'down' ? service : [],
       );

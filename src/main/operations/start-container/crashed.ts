@@ -1,0 +1,91 @@
+/** Finds the container that the user wants to start, and refuses any but an application's crashed one. */
+
+import { asRunning } from '../../../shared/capabilities/registrar/labels/as-running.js';
+import { readSettings } from '../../../shared/capabilities/registrar/labels/labels.js';
+import { mapContainers } from '../../../shared/capabilities/registrar/labels/mapping.js';
+import { isSwarmTask } from '../../../shared/capabilities/registrar/labels/ports.js';
+import type { RegistrarStatus } from '../../../shared/capabilities/registrar/labels/status.js';
+import { OWN_LABELS } from '../../../shared/desired/own-containers.js';
+import { RaftyardError } from '../../../shared/errors.js';
+import type { ContainerTarget } from '../../../shared/operations/start-container/types.js';
+import { type Message, msg } from '../../../shared/text/index.js';
+import { allNodes } from '../../../shared/topology/index.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import { inspectContainers } from '../../capabilities/registrar/containers.js';
+import { crashOf } from '../../capabilities/registrar/crashes.js';
+import { lastStatus } from '../../capabilities/registrar/health.js';
+import type { HostConnection } from '../../host/types.js';
+
+/** What a crashed container provides when it runs. */
+export interface Crashed {
+  readonly services: readonly string[];
+  /** The IDs of its instances. */
+  readonly instances: readonly string[];
+}
+
+/** @throws RaftyardError usage */
+export function placeOf(topology: Topology, { host }: ContainerTarget): ReturnType<typeof allNodes>[number] {
+  const place = allNodes(topology).find((one) => one.host.name === host);
+  if (place === undefined) throw new RaftyardError('usage', msg`no node of the document runs on ${host}`);
+  return place;
+}
+
+/** @throws RaftyardError conflict if the container is no longer what the user saw, usage if Raftyard never starts it */
+export function judgeTarget(
+  { host, id, name }: ContainerTarget,
+  { all, inspected, options, mappings }: Awaited<ReturnType<typeof inspectContainers>>,
+  status: RegistrarStatus | undefined,
+): Crashed | 'running' {
+  const refusal = (code: 'conflict' | 'usage', message: Message, hint: Message): RaftyardError =>
+    new RaftyardError(code, message, { host, hint });
+  const index = mappings.findIndex((one) => one.id === id);
+  const [run, container, mapping] = [all[index], inspected[index], mappings[index]];
+  if (run === undefined || container === undefined || mapping === undefined || mapping.name !== name)
+    throw refusal(
+      'conflict',
+      mappings.some((one) => one.name === name)
+        ? msg`another container has replaced ${name}`
+        : msg`the container ${name} no longer exists`,
+      msg`Nothing was started.`,
+    );
+  if (OWN_LABELS.some((label) => label in (run.Config.Labels ?? {})))
+    throw refusal('usage', msg`Raftyard manages ${name}`, msg`A plan starts Raftyard’s own containers.`);
+  if (isSwarmTask(container))
+    throw refusal(
+      'usage',
+      msg`the container ${name} is a Swarm task`,
+      msg`Swarm replaces a task that has ended.`,
+    );
+  const crash = crashOf(mapping, run, status);
+  if (run.State.Restarting || (run.State.Running && crash !== undefined))
+    throw refusal(
+      'conflict',
+      msg`Docker is already restarting ${name}`,
+      msg`Its log should show why it keeps ending.`,
+    );
+  if (run.State.Status === 'running') return 'running';
+  if (crash === undefined)
+    throw refusal(
+      'conflict',
+      msg`the container ${name} has not crashed`,
+      msg`Raftyard starts only a labeled container that has failed, and none that was stopped or paused on purpose.`,
+    );
+  const own = mapContainers([asRunning(container)], options).flatMap(({ services }) => services);
+  const written = readSettings(container, options).flatMap((one) => (one.name === 'name' && one.value) || []);
+  return {
+    services: [...new Set(own.length > 0 ? own.map(({ Name }) => Name) : written)],
+    instances: own.map(({ ID }) => ID),
+  };
+}
+
+/** Reads a container anew, because the window's state may be old. @throws as {@link judgeTarget}, and Docker's errors */
+export async function readCrashed(
+  topology: Topology,
+  target: ContainerTarget,
+  connection: HostConnection,
+): Promise<Crashed | 'running'> {
+  if (topology.registerContainers === undefined)
+    throw new RaftyardError('usage', msg`The document does not set registerContainers.`);
+  const containers = await inspectContainers(topology, placeOf(topology, target).node.name, connection);
+  return judgeTarget(target, containers, await lastStatus(topology, connection));
+}

@@ -1,0 +1,135 @@
+import { Button, Loader } from '@mantine/core';
+import type { ReactNode } from 'react';
+import type { NameAnswer, Rival } from '../../../shared/operations/start-container/types.js';
+import { type Message, moreSimilar, msg } from '../../../shared/text/index.js';
+import { showContainerLog } from '../../commands/pages.js';
+import {
+  closeStart,
+  type StartDialog,
+  type StartStep,
+  startContainer,
+} from '../../commands/start-container.js';
+import { useSay } from '../../i18n/index.js';
+import { byHost } from '../../lib/by-host.js';
+import { useHosts } from '../../stores/machines.js';
+import { ActionButton } from '../../ui/buttons.js';
+import { Dialog } from '../../ui/dialogs.js';
+import { Dot, ErrorNote, type Tone } from '../../ui/parts.js';
+import { useSentence } from '../../ui/problem-text.js';
+import { withCode } from '../../ui/with-code.js';
+import styles from './start-container.module.css';
+
+const TONES: Readonly<Record<NameAnswer['state'], Tone>> = {
+  answers: 'good',
+  ended: 'bad',
+  silent: 'warn',
+  unknown: 'muted',
+};
+
+const SHOWN_RIVALS = 6;
+
+/** Shows the start of a crashed container: the question about other instances, the wait, and whether its name answers. */
+export function StartContainerDialog(dialog: StartDialog) {
+  const say = useSay();
+  const { target, step } = dialog;
+  const { host, name } = target;
+  const close = (): void => closeStart(dialog);
+  const isBefore = step.at === 'starting' || step.at === 'asking';
+  return (
+    <Dialog onClose={close} title={msg`Start the container ${name} on ${host}`}>
+      <div
+        role="status"
+        data-testid="start-container"
+        data-step={step.at === 'done' ? step.answer.state : step.at}
+      >
+        <Step step={step} />
+      </div>
+      <div className="dialog-buttons">
+        {!isBefore && (
+          <ActionButton
+            label={msg`Logs`}
+            onClick={() => {
+              close();
+              showContainerLog(host, name);
+            }}
+            data-testid="started-logs"
+          />
+        )}
+        <ActionButton
+          label={isBefore ? msg`Cancel` : msg`Close`}
+          onClick={close}
+          data-autofocus
+          data-testid="close-start"
+        />
+        {step.at === 'asking' && (
+          <Button
+            color="red"
+            onClick={() => void startContainer(target, step.rivals)}
+            data-testid="start-anyway"
+          >
+            {say(msg`Start anyway`)}
+          </Button>
+        )}
+      </div>
+    </Dialog>
+  );
+}
+
+function Step({ step }: { readonly step: StartStep }) {
+  if (step.at === 'failed') return <ErrorNote error={step.error} />;
+  if (step.at === 'asking') return <Question rivals={step.rivals} />;
+  const busy = <Loader size={14} aria-hidden />;
+  if (step.at === 'starting')
+    return <Line mark={busy} text={msg`Looking for other instances, and starting it…`} />;
+  return (
+    <>
+      <Line
+        mark={<Dot tone="muted" />}
+        text={step.wasRunning ? msg`The container was already running.` : msg`The container was started.`}
+      />
+      {step.at === 'waiting' ? (
+        <Line mark={busy} text={msg`Waiting until its name answers…`} />
+      ) : (
+        <Line mark={<Dot tone={TONES[step.answer.state]} />} text={step.answer.message} />
+      )}
+    </>
+  );
+}
+
+function Line({ mark, text }: { readonly mark: ReactNode; readonly text: Message }) {
+  const sentence = useSentence();
+  const hosts = useHosts();
+  return (
+    <div className={styles.line}>
+      <div className={styles.mark}>{mark}</div>
+      <div>{withCode(sentence(byHost(text, hosts)))}</div>
+    </div>
+  );
+}
+
+function Question({ rivals }: { readonly rivals: readonly Rival[] }) {
+  const say = useSay();
+  const isCertain = rivals.some(({ kind }) => kind === 'instance');
+  return (
+    <>
+      <p className={styles.lead}>
+        {say(
+          isCertain
+            ? msg`Another instance of its service is running.`
+            : msg`Another instance of its service may be running.`,
+        )}
+      </p>
+      {rivals.slice(0, SHOWN_RIVALS).map(({ key, kind, message }) => (
+        <Line key={key} mark={<Dot tone={kind === 'instance' ? 'warn' : 'muted'} />} text={message} />
+      ))}
+      {rivals.length > SHOWN_RIVALS && (
+        <p className="muted">{say(moreSimilar(rivals.length - SHOWN_RIVALS))}</p>
+      )}
+      <p>
+        {say(
+          msg`That is fine for a replica. If this container was a primary that has been replaced, it would get requests again, and could serve or write outdated data.`,
+        )}
+      </p>
+    </>
+  );
+}
