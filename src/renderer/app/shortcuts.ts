@@ -75,7 +75,7 @@ export function listenToKeys(): void {
 /** Focuses the name field of the selected item in the inspector. */
 function editSelected(event: KeyboardEvent): boolean {
   const [first] = useUi.getState().selection;
-  const onCanvas = event.target instanceof HTMLElement && event.target.closest('.react-flow__node') !== null;
+  const onCanvas = event.target instanceof HTMLElement && event.target.matches('.react-flow__node');
   if (first === undefined || (event.key === 'Enter' && !onCanvas)) return false;
   event.preventDefault();
   if (first.kind === 'node')

@@ -1,6 +1,7 @@
 /** The containers of the hosts that are on screen. All components share one poll, which reads only those hosts. */
 import { useEffect } from 'react';
 import { create } from 'zustand';
+import { useShallow } from 'zustand/shallow';
 import type { HostContainers } from '../../shared/capabilities/registrar/live/containers.js';
 import { isNewNode } from '../../shared/live/deployed.js';
 import type { LiveNode } from '../../shared/live/types.js';
@@ -126,7 +127,7 @@ function follow(): void {
 }
 
 /** Includes a host in the poll. Returns the function that ends this. */
-export function wantContainers(host: string): () => void {
+function wantContainers(host: string): () => void {
   follow();
   const isNew = !users.has(host);
   users.set(host, (users.get(host) ?? 0) + 1);
@@ -143,4 +144,17 @@ export function useHostContainers(host: string | undefined, wanted: boolean): Li
   const name = wanted ? host : undefined;
   useEffect(() => (name === undefined ? undefined : wantContainers(name)), [name]);
   return useListings(({ listings }) => (name === undefined ? undefined : listings.get(name)));
+}
+
+/** Like {@link useHostContainers}, for several hosts. The result lacks those that are not read. */
+export function useContainersOf(hosts: readonly string[]): ReadonlyMap<string, Listing> {
+  useEffect(() => {
+    const ends = hosts.map(wantContainers);
+    return () => {
+      for (const end of ends) end();
+    };
+  }, [hosts]);
+  return useListings(
+    useShallow(({ listings }) => new Map([...listings].filter(([host]) => hosts.includes(host)))),
+  );
 }

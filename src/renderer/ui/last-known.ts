@@ -23,7 +23,7 @@ export function lastHealth({ health, services }: Pick<Outline, 'health' | 'servi
 }
 
 /** Returns a function that formats the age of a timestamp, and renders again as time passes. */
-function useAge(): (at: string) => string {
+export function useAge(): (at: string) => string {
   const say = useSay();
   const language = useLanguage();
   const now = useNow(true, MINUTE_MS / 2, Date.now);

@@ -80,7 +80,7 @@ it('lists each container with its service, or the reason it has none', async ({ 
      ${run} --name bad -p 8081:80 -l SERVICE_NAME=bad -l SERVICE_CHECK_SCRIPT=true ${CONSUL} 600`,
   );
   await main.show('Topology');
-  await page.getByTestId('node-service-names-node1').getByText('web').waitFor();
+  await page.getByTestId('node-rows-node1').getByTestId('row-web').waitFor();
   await main.show('Services');
   await page.getByTestId('container-web').getByText('web.service.consul:8080').waitFor();
   expect(await page.getByTestId('container-web').getByTestId('resolves').getAttribute('data-state')).toBe(

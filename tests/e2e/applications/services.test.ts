@@ -20,10 +20,10 @@ describe('a service', () => {
     const section = sectionOf(page);
     await canvas.node('node1').click();
     await section.getByRole('button', { name: 'Add a service' }).click();
-    const mark = page.getByTestId('node-service-names-node1');
-    await mark.waitFor();
+    await page.getByTestId('node-rows-node1').waitFor();
     await section.getByLabel('Name', { exact: true }).fill('shell');
-    await expect.poll(() => mark.textContent()).toBe('shell');
+    const mark = canvas.row('node1', 'shell');
+    await mark.waitFor();
     await section.getByLabel('Port', { exact: true }).fill('22');
     await section.getByRole('button', { name: 'Add a check' }).click();
     await section.getByRole('combobox', { name: 'Kind' }).click();
@@ -55,19 +55,18 @@ describe('a service', () => {
   });
 
   it('is registered by an apply, and appears on the card and in the service list with its changes', async ({
-    page,
     main,
+    canvas,
     plan,
     services,
   }) => {
     await plan.make();
     expect(await plan.apply()).toBe('done');
     await main.show('Topology');
-    const mark = page.getByTestId('node-service-names-node1');
-    await page
-      .locator('[data-testid="node-service-names-node1"][data-health="passing"]')
+    await canvas
+      .row('node1', 'shell')
+      .getByText('shell.service.consul:22, Passing')
       .waitFor({ timeout: 60_000 });
-    expect(await mark.getAttribute('title')).toBe('1 service, all checks passing\nshell');
     await main.show('Services');
     const detail = await services.open('shell');
     await detail.getByText('TCP 127.0.0.1:22').waitFor();
@@ -88,7 +87,7 @@ describe('a service', () => {
     'is restored if an edit breaks its check, until the user continues past that',
     async ({ page, main, canvas, plan }) => {
       await main.show('Topology');
-      await page.locator('[data-testid="node-service-names-node1"][data-health="passing"]').waitFor();
+      await canvas.row('node1', 'shell').getByText('Passing').waitFor();
       await canvas.node('node1').click();
       await sectionOf(page).getByLabel('Address and port').fill('127.0.0.1:9');
       await plan.make();

@@ -13,9 +13,14 @@ export class CanvasPage extends Screen {
     return this.page.getByTestId(`node-card-${name}`);
   }
 
-  /** The last line of a node's card. */
+  /** The status of a node's agent. */
   status(name: string): Locator {
     return this.page.getByTestId(`node-status-${name}`);
+  }
+
+  /** The row of a service, or of a container without one, on a node's card. */
+  row(node: string, name: string): Locator {
+    return this.page.getByTestId(`node-rows-${node}`).getByTestId(`row-${name}`);
   }
 
   datacenter(name: string): Locator {

@@ -73,7 +73,7 @@ describe('hosts and the bootstrap flag', () => {
       await page.getByTestId(id).dragTo(canvas.node(node), { force: true, steps: 8 });
     };
     await drop('host-docker04', 'node1');
-    await canvas.node('node4').getByText('docker04 · 192.0.2.14').waitFor();
+    await canvas.node('node4').getByText('192.0.2.14').waitFor();
     await drop('palette-bootstrap', 'node2');
     await page.getByTestId('flag-node2').waitFor();
     // A node that has no address yet takes the host.
@@ -108,10 +108,10 @@ describe('hosts and the bootstrap flag', () => {
     };
     await page.getByTestId('host-docker05').focus();
     await choose('as a client');
-    await page.getByRole('group', { name: /^node3,/ }).focus();
+    await page.getByRole('group', { name: /^docker03,/ }).focus();
     await choose('Make this the bootstrap server');
     await page.getByTestId('flag-node3').waitFor();
-    await page.getByRole('group', { name: /^node2,/ }).press('Space');
+    await page.getByRole('group', { name: /^docker02,/ }).press('Space');
     await page.getByTestId('palette-bootstrap').press('Enter');
     expect(placed(await saved(app, file))).toEqual([...SERVERS, 'docker05 client']);
   });
@@ -133,7 +133,7 @@ describe('hosts and the bootstrap flag', () => {
     await keys.activate(free, 'Shift+Tab');
     await select(/^Datacenter dc1/i);
     await keys.activate(free, 'Shift+Tab');
-    await select(/^node5,/);
+    await select(/, 192\.0\.2\.15$/);
     await keys.activate(part('palette-bootstrap'), 'Shift+Tab');
     await part('flag-node5').waitFor();
     const draft = await saved(app, file);
@@ -179,7 +179,7 @@ describe('cards', () => {
   it.runIf(more.MORE)('keep the focus when their menu moves them', async ({ app, page, canvas }) => {
     await page.getByTestId('palette-datacenter').click();
     await canvas.datacenter('dc2').waitFor();
-    const card = page.getByRole('group', { name: /^node2,/ });
+    const card = page.getByRole('group', { name: /^docker02,/ });
     await card.press('Shift+F10');
     await page.getByRole('menuitem', { name: 'Move to dc2' }).press('Enter');
     await page.getByRole('group', { name: /^Datacenter dc2: 1 server/ }).waitFor();
@@ -214,7 +214,7 @@ describe('cards', () => {
 
   it('have labels for screen readers', async ({ page }) => {
     await page
-      .getByRole('group', { name: 'node1, server, bootstrap server, docker01, 192.0.2.11' })
+      .getByRole('group', { name: 'docker01, node node1, server, bootstrap server, 192.0.2.11' })
       .waitFor();
   });
 });

@@ -14,9 +14,9 @@ image: hashicorp/consul:1.22
 datacenters:
   - name: dc1
     nodes:
-${NAMES.map((name, i) => `      - { name: ${name}, host: docker${two(i + 1)}, role: ${i < 3 ? 'server' : 'client'}, bootstrap: ${i === 0} }`).join('\n')}
+${NAMES.map((name, i) => `      - { name: ${name}, host: ${name}, role: ${i < 3 ? 'server' : 'client'}, bootstrap: ${i === 0} }`).join('\n')}
 hosts:
-${NAMES.map((_, i) => `  - { name: docker${two(i + 1)}, address: 192.0.2.${i + 11}, ssh: { user: root } }`).join('\n')}
+${NAMES.map((name, i) => `  - { name: ${name}, address: 192.0.2.${i + 11}, ssh: { user: root } }`).join('\n')}
 `;
 
 const it = appOn(() => ({ text: DOCUMENT }));
@@ -98,12 +98,13 @@ more.describe('sixty clients', () => {
     await main.show('Access');
     await page.getByTestId('connect-application').click();
     const hosts = page.getByTestId('application-hosts');
-    await hosts.getByRole('checkbox', { name: 'docker04' }).check();
-    await hosts.getByLabel('Filter the hosts').fill('R6');
-    expect(await hosts.locator('.mantine-Checkbox-label').allTextContents()).toEqual(
-      ['04', '60', '61', '62', '63'].map((number) => `docker${number}`),
-    );
-    await hosts.getByRole('checkbox', { name: 'docker62' }).check();
+    await hosts.getByRole('checkbox', { name: 'client-worker-01' }).check();
+    await hosts.getByLabel('Filter the hosts').fill('R-5');
+    expect(await hosts.locator('.mantine-Checkbox-label').allTextContents()).toEqual([
+      CLIENTS[0],
+      ...CLIENTS.slice(49, 59),
+    ]);
+    await hosts.getByRole('checkbox', { name: 'client-worker-52' }).check();
     await hosts.getByLabel('Filter the hosts').fill('none');
     await hosts.getByText('No host matches the filter.').waitFor();
     expect(await hosts.getByRole('checkbox', { checked: true }).count()).toBe(2);

@@ -10,6 +10,7 @@ import { useAction } from '../../lib/tasks.js';
 import { documentName, useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { ActionButton } from '../../ui/buttons.js';
+import { useCanvas } from '../topology/canvas/state.js';
 import { pictureOf } from '../topology/picture/index.js';
 import styles from './export.module.css';
 import { highlight, languageOf, type PictureFormat } from './formats.js';
@@ -90,7 +91,11 @@ export function Picture({ kind }: { readonly kind: PictureFormat }) {
   const layout = useDocument((state) => state.layout);
   const name = useDocument(documentName);
   const liveState = useLive((state) => state.liveState);
-  const svg = useMemo(() => pictureOf(model, layout, liveState, dark), [model, layout, liveState, dark]);
+  const lists = useCanvas((state) => state.lists);
+  const svg = useMemo(
+    () => pictureOf(model, layout, liveState, dark, lists),
+    [model, layout, liveState, dark, lists],
+  );
   const source = `data:image/svg+xml;charset=utf-8,${encodeURIComponent(svg)}`;
   const [save, busy] = useAction(async () => {
     const data = kind === 'svg' ? svg : await pngOf(svg);

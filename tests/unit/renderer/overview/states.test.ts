@@ -4,6 +4,7 @@ import { raftRows } from '../../../../src/renderer/features/metrics/raft.js';
 import type { PlacedArea, PlacedNode } from '../../../../src/renderer/features/topology/canvas/arrange.js';
 import { statusLine } from '../../../../src/renderer/features/topology/canvas/card-text.js';
 import { cardOf, ghostsOf, type View } from '../../../../src/renderer/features/topology/canvas/graph.js';
+import { CARD } from '../../../../src/renderer/features/topology/canvas/layout.js';
 import { lookOf, type MapNode, mapOf } from '../../../../src/renderer/ui/cluster-map.js';
 import { healthOf } from '../../../../src/renderer/ui/health.js';
 import { STATE_WORDS } from '../../../../src/renderer/ui/node-states.js';
@@ -13,7 +14,7 @@ import { nodeOutlines } from '../../../../src/shared/live/outline.js';
 import { english } from '../../../../src/shared/text/index.js';
 import { failed, healthy, liveStateOf, withHost, withNoAnswer } from '../../live/fixture.js';
 
-const area = { index: 0, width: 500, height: 300, draft: { name: 'dc1' } } as PlacedArea;
+const area = { index: 0, width: 500, height: 300, card: CARD, draft: { name: 'dc1' } } as PlacedArea;
 const placed = { ref: {}, draft: { name: 'node2', role: 'server', services: [] } } as unknown as PlacedNode;
 
 function withNode2(change: Partial<LiveNode>) {

@@ -42,7 +42,7 @@ import { isNarrow } from '../panels.js';
 import styles from '../topology.module.css';
 import { drop } from './actions.js';
 import { ContextMenu, type MenuPosition, openMenuByKey } from './ContextMenu.js';
-import { areaSummary } from './card-text.js';
+import { areaSummary, servicesSummary } from './card-text.js';
 import { useCanvasCommands } from './commands.js';
 import { areaTarget, draggedBy, endDrag, targetOf } from './drag.js';
 import { hasMinimap, leastZoom, MINIMAP, READABLE } from './fit.js';
@@ -254,10 +254,12 @@ function Area({ id, data, selected, positionAbsoluteX, positionAbsoluteY }: Node
   const toggle = useCanvas((state) => state.toggle);
   const target = useCanvas((state) => state.target === id);
   const hidden = data.hiddenClients > 0;
+  const [services, down] = data.services === undefined ? [] : servicesSummary(data.services);
   const Chevron = hidden ? ChevronRight : ChevronDown;
   return (
     <div
       className={styles.area}
+      style={{ height: data.outline }}
       data-selected={selected}
       data-pooled={data.pooled}
       data-target={target}
@@ -287,6 +289,12 @@ function Area({ id, data, selected, positionAbsoluteX, positionAbsoluteY }: Node
               ? say(plural(data.hiddenClients, msg`show 1 client`, msg`show ${data.hiddenClients} clients`))
               : say(msg`hide clients`)}
           </button>
+        )}
+        {services !== undefined && (
+          <span className={styles.areaServices} data-testid={`services-in-${data.name}`}>
+            {say(services)}
+            {down !== undefined && <strong> · {say(down)}</strong>}
+          </span>
         )}
       </div>
       <Painting area={id} x={positionAbsoluteX} y={positionAbsoluteY} />

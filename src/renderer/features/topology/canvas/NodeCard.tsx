@@ -1,100 +1,146 @@
-import { Handle, type NodeProps, Position } from '@xyflow/react';
-import { CircleAlert, Crown as CrownIcon, Eye, Flag, Stethoscope, TriangleAlert } from 'lucide-react';
+import { Handle, type NodeProps, Position, useStore } from '@xyflow/react';
+import { CircleAlert, Crown as CrownIcon, Eye, Flag, Stethoscope } from 'lucide-react';
 import { type DragEvent, memo, useLayoutEffect, useRef } from 'react';
 import { msg } from '../../../../shared/text/index.js';
 import { diagnose } from '../../../commands/doctor.js';
 import { useSay } from '../../../i18n/index.js';
 import { Dot } from '../../../ui/parts.js';
 import { useBootstrapHelp } from '../bootstrap-help.js';
+import { CardRows } from './CardRows.js';
 import styles from './card.module.css';
-import { placeOf, servicesText, splitName, statusLine } from './card-text.js';
+import {
+  compactTone,
+  countText,
+  nodeNameOf,
+  placeOf,
+  splitName,
+  statusLine,
+  titleOf,
+  workloadsText,
+} from './card-text.js';
 import { type Cause, causeText } from './causes.js';
 import { beginDrag, endDrag } from './drag.js';
 import type { CardNode } from './flow.js';
 import type { Point } from './geometry.js';
-import type { CardData } from './graph.js';
+import { type CardData, drawnHeight } from './graph.js';
+import { LIST_CARD } from './layout.js';
 import { useCanvas } from './state.js';
 
-/** Renders a node. The card is the same while editing, applying and watching; only its last line changes. */
+/** Renders a node. The card is the same while editing, applying and watching; only its status and its list change. */
 export const NodeCard = memo(function NodeCard(props: NodeProps<CardNode>) {
-  const { id, data, selected } = props;
-  const say = useSay();
+  const { id, data, selected, positionAbsoluteX: x, positionAbsoluteY: y } = props;
   const target = useCanvas((state) => state.target === id);
-  const { tone, text } = statusLine(data);
-  const words = say(text);
-  const place = placeOf(data, say);
-  const where = place.join(' · ');
   const known = !data.stale && data.live !== null;
   const leader = known && data.live?.leader === true;
+  // The rows of a full card mark a name that is down.
+  const down = data.compact || data.list === undefined ? data.namesDown : undefined;
   return (
-    <div
-      className={data.compact ? styles.compactCard : styles.card}
-      data-selected={selected}
-      data-role={data.role}
-      data-leader={leader}
-      data-ghost={data.ghost}
-      data-gone={known && (data.live?.status === 'failed' || data.live?.status === 'left')}
-      data-cause={data.cause !== undefined}
-      data-failing={known && (data.failing ?? data.namesDown) !== undefined}
-      data-stale={data.stale}
-      data-target={target}
-      data-testid={`node-card-${data.name}`}
-    >
-      <Handle type="source" position={Position.Top} className={styles.handle} isConnectable={false} />
-      <Handle type="target" position={Position.Top} className={styles.handle} isConnectable={false} />
-      {data.compact ? (
-        <>
-          <Dot tone={data.stale ? 'muted' : tone} />
-          <ShortName
-            className={styles.compactName}
-            name={data.name}
-            title={[data.name, where, words, data.cause && say(causeText(data.cause))]
-              .filter(Boolean)
-              .join(' · ')}
-          />
-          {(data.errors > 0 || data.cause !== undefined) && <Problem />}
-        </>
-      ) : (
-        <>
-          {leader && (
-            <Crown datacenter={data.ref.datacenter} x={props.positionAbsoluteX} y={props.positionAbsoluteY} />
-          )}
-          {data.cause !== undefined && <CauseMark node={data.name} cause={data.cause} />}
-          <div className={styles.cardHead}>
-            <RoleMark role={data.role} />
-            <div className={styles.cardTitle}>
-              <strong className={styles.cardName}>
-                <ShortName name={data.name === '' ? say(msg`no name`) : data.name} />
-              </strong>
-              <div className={styles.marks}>
-                {data.errors > 0 && <Problem />}
-                {data.unmanaged && (
-                  <Eye size={15} className="muted" role="img" aria-label={say(msg`Not adopted yet`)}>
-                    <title>{say(msg`Not adopted yet`)}</title>
-                  </Eye>
-                )}
-                {data.flag && <BootstrapFlag data={data} />}
-              </div>
-              <span className={styles.cardAddress} title={where}>
-                {place.length > 1 && <ShortName name={`${place[0]} · `} title={where} />}
-                <span className={styles.address}>{place.at(-1)}</span>
-              </span>
-            </div>
-          </div>
-          <div className={styles.cardFoot}>
-            <div className={styles.cardStatus} data-tone={tone} data-testid={`node-status-${data.name}`}>
-              <Dot tone={data.stale ? 'muted' : tone} />
-              <span title={words}>{words}</span>
-            </div>
-            {data.serviceNames !== '' && (tone === 'good' || tone === 'muted') && (
-              <ServiceNames data={data} />
-            )}
-          </div>
-        </>
-      )}
-    </div>
+    <>
+      <div
+        className={data.compact ? styles.compactCard : styles.card}
+        data-selected={selected}
+        data-role={data.role}
+        data-leader={leader}
+        data-ghost={data.ghost}
+        data-gone={known && (data.live?.status === 'failed' || data.live?.status === 'left')}
+        data-cause={data.cause !== undefined}
+        data-failing={known && (data.failing ?? down) !== undefined}
+        data-crashed={!data.stale && (data.count?.failing ?? 0) > 0}
+        data-stale={data.stale}
+        data-target={target}
+        data-testid={`node-card-${data.name}`}
+      >
+        <Handle type="source" position={Position.Top} className={styles.handle} isConnectable={false} />
+        <Handle type="target" position={Position.Top} className={styles.handle} isConnectable={false} />
+        {leader && !data.compact && <Crown datacenter={data.ref.datacenter} x={x} y={y} />}
+        {data.compact ? <CompactContent data={data} /> : <FullContent data={data} />}
+      </div>
+      {data.compact && data.list !== undefined && <OpenedCard data={data} x={x} y={y} />}
+    </>
   );
 });
+
+function CompactContent({ data }: { readonly data: CardData }) {
+  const say = useSay();
+  const title = [
+    data.title,
+    ...nodeNameOf(data, say),
+    placeOf(data, say),
+    say(statusLine(data).text),
+    ...workloadsText(data, say),
+    ...(data.cause === undefined ? [] : [say(causeText(data.cause))]),
+  ].join(' · ');
+  return (
+    <>
+      <Dot tone={compactTone(data)} />
+      <ShortName className={styles.compactName} name={data.title} title={title} />
+      {data.count !== undefined && <span className={styles.count}>{countText(data)}</span>}
+      {(data.errors > 0 || data.cause !== undefined) && <Problem />}
+    </>
+  );
+}
+
+function FullContent({ data }: { readonly data: CardData }) {
+  const say = useSay();
+  const { tone, text } = statusLine(data);
+  const [title, place, words] = [titleOf(data, say), placeOf(data, say), say(text)];
+  const status = (
+    <div className={styles.cardStatus} data-tone={tone} data-testid={`node-status-${data.name}`}>
+      <Dot tone={data.stale ? 'muted' : tone} />
+      <span title={words}>{words}</span>
+    </div>
+  );
+  return (
+    <>
+      {data.cause !== undefined && <CauseMark node={data.name} cause={data.cause} />}
+      <div className={data.list === undefined ? styles.cardHead : styles.listHead}>
+        <RoleMark role={data.role} />
+        <div className={styles.cardTitle}>
+          <strong className={styles.cardName}>
+            <ShortName name={title} title={[title, ...nodeNameOf(data, say)].join(' · ')} />
+          </strong>
+          <div className={styles.marks}>
+            {data.errors > 0 && <Problem />}
+            {data.unmanaged && (
+              <Eye size={15} className="muted" role="img" aria-label={say(msg`Not adopted yet`)}>
+                <title>{say(msg`Not adopted yet`)}</title>
+              </Eye>
+            )}
+            {data.flag && <BootstrapFlag data={data} />}
+          </div>
+          <span className={styles.cardAddress} title={place}>
+            {place}
+          </span>
+        </div>
+        {data.list !== undefined && status}
+      </div>
+      {data.list === undefined ? (
+        <div className={styles.cardFoot}>{status}</div>
+      ) : (
+        <CardRows data={data} list={data.list} />
+      )}
+    </>
+  );
+}
+
+/** Renders the full card of a compact one, on the side that has more space in the pane. */
+function OpenedCard({ data, x, y }: { readonly data: CardData } & Point) {
+  const left = useStore(({ transform: [at, , zoom], width }) => at + x * zoom > width / 2);
+  const above = useStore(({ transform: [, at, zoom], height }) => at + y * zoom > height / 2);
+  const full = { ...data, compact: false };
+  return (
+    <div
+      className={`${styles.card} ${styles.opened} nodrag`}
+      style={{ width: LIST_CARD.width, height: drawnHeight(full) }}
+      data-selected
+      data-left={left}
+      data-above={above}
+      data-testid={`opened-card-${data.name}`}
+    >
+      <FullContent data={full} />
+    </div>
+  );
+}
 
 function Problem() {
   const say = useSay();
@@ -220,23 +266,6 @@ function Crown({ datacenter, x, y }: { readonly datacenter: number } & Point) {
   return (
     <span ref={ref} className={styles.crown}>
       <CrownIcon size={13} fill="currentColor" role="img" aria-label={say(msg`leader`)} />
-    </span>
-  );
-}
-
-/** Names the services on a node. The status line names those that are critical. */
-function ServiceNames({ data }: { readonly data: CardData }) {
-  const say = useSay();
-  const health = data.stale ? null : data.servicesHealth;
-  return (
-    <span
-      className={styles.serviceNames}
-      data-health={health ?? 'none'}
-      title={`${servicesText(data, say)}\n${data.serviceNames}`}
-      data-testid={`node-service-names-${data.name}`}
-    >
-      {health === 'warning' && <TriangleAlert size={12} aria-hidden />}
-      {data.serviceNames}
     </span>
   );
 }

@@ -12,12 +12,16 @@ import { attempt, notify } from '../../../commands/notify.js';
 import { useUi } from '../../../stores/ui.js';
 import { areaIds, areaNear, cardAt, pinned, snap } from './arrange.js';
 import { type Dragged, type PaletteItem, receivingCard } from './drag.js';
-import { CARD } from './layout.js';
+import { CARD, type Size } from './layout.js';
 import { addToLayout, currentAreas, doc, idOf, place, useCanvas } from './state.js';
 
 const ui = () => useUi.getState();
 
-const centred = (at: Position): Position => ({ x: at.x - CARD.width / 2, y: at.y - CARD.height / 2 });
+/** A new card has no list, so it is no higher than a small one. */
+const centred = (at: Position, { width }: Size): Position => ({
+  x: at.x - width / 2,
+  y: at.y - CARD.height / 2,
+});
 
 /** Selects a node and scrolls to it if it may be outside of the view; expands its datacenter if the client is hidden. */
 export function goTo(ref: NodeRef, reveal = true): void {
@@ -37,7 +41,7 @@ function insert(node: Parameters<typeof addNode>[1], dropped: Position | undefin
   const area = currentAreas()[added.ref.datacenter];
   const kept = at === undefined || area === undefined ? {} : pinned([area]);
   doc().change({ text: added.text, layout: { ...doc().layout, ...kept } });
-  if (at !== undefined) place([added.ref], [centred(at)]);
+  if (at !== undefined) place([added.ref], [centred(at, area?.card ?? CARD)]);
   goTo(added.ref);
 }
 

@@ -3,7 +3,8 @@ import type { Layout, Position } from '../../../../shared/ipc/index.js';
 import { oncePer } from '../../../../shared/memo.js';
 import type { Draft, DraftDatacenter, DraftNode } from '../../../../shared/topology/index.js';
 import { type Box, freeSpot, GRID, overlaps } from './geometry.js';
-import { CARD, COMPACT, isCompact, MAX_LINKED, slots } from './layout.js';
+import { CARD, COMPACT, isCompact, LIST_CARD, MAX_LINKED, type Size, slots } from './layout.js';
+import { spread } from './spread.js';
 
 export const PAD = 24;
 export const HEADER = 48;
@@ -24,6 +25,7 @@ export interface PlacedNode {
   readonly x: number;
   readonly y: number;
   readonly width: number;
+  /** Its room. A card with a short list is lower. */
   readonly height: number;
 }
 
@@ -37,6 +39,8 @@ export interface PlacedArea {
   readonly width: number;
   readonly height: number;
   readonly nodes: readonly PlacedNode[];
+  /** The room of each full card. */
+  readonly card: Size;
   /** Number of clients hidden because the area is collapsed. */
   readonly hiddenClients: number;
 }
@@ -71,6 +75,8 @@ export function areaIds(draft: Draft): string[] {
 /** Returns the distance that a card keeps from the others when Raftyard finds its place. Large datacenters have no links between cards. */
 function gapFor({ height }: PlacedNode, nodes: readonly PlacedNode[], linked = true): number {
   if (height === COMPACT.height) return GRID;
+  // The room of a list leaves space for links.
+  if (height === LIST_CARD.height) return CARD_GAP;
   return linked && nodes.filter(({ draft }) => draft.role === 'server').length <= MAX_LINKED
     ? LINK_GAP
     : CARD_GAP;
@@ -98,6 +104,14 @@ function aroundMoved(nodes: readonly PlacedNode[], layout: Layout): readonly Pla
   });
 }
 
+/** Positions that were set by hand may date from when the cards were small. */
+function withRoom(nodes: readonly PlacedNode[], layout: Layout): readonly PlacedNode[] {
+  const moved = new Map(
+    spread(nodes.filter(({ id }) => layout[id] !== undefined)).map((one) => [one.id, one]),
+  );
+  return nodes.map((node) => moved.get(node.id) ?? node);
+}
+
 function placeArea(
   datacenter: DraftDatacenter,
   index: number,
@@ -105,13 +119,14 @@ function placeArea(
   ids: ReadonlyMap<DraftNode, string>,
   layout: Layout,
   collapsed: boolean,
+  card: Size,
 ): Omit<PlacedArea, 'x' | 'y'> {
-  const automatic = slots(datacenter.nodes);
+  const automatic = slots(datacenter.nodes, card);
   const clients = datacenter.nodes.filter((node) => node.role === 'client').length;
   const servers = datacenter.nodes.filter((node) => node.role === 'server').length;
   const wanted = datacenter.nodes.map((draft, node): PlacedNode => {
     const own = ids.get(draft) ?? '';
-    const size = draft.role === 'client' && isCompact(clients) ? COMPACT : CARD;
+    const size = draft.role === 'client' && isCompact(clients) ? COMPACT : card;
     const slot = automatic.get(draft) ?? { x: 0, y: 0 };
     const given = layout[own];
     return {
@@ -124,7 +139,7 @@ function placeArea(
       y: given?.y ?? snap(slot.y + HEADER),
     };
   });
-  const nodes = aroundMoved(wanted, layout);
+  const nodes = aroundMoved(card === CARD ? wanted : withRoom(wanted, layout), layout);
   const shown = collapsed ? nodes.filter((node) => node.draft.role !== 'client') : nodes;
   const right = Math.max(0, ...shown.map((node) => node.x + node.width));
   const bottom = Math.max(0, ...shown.map((node) => node.y + node.height));
@@ -133,24 +148,30 @@ function placeArea(
     index,
     draft: datacenter,
     nodes: shown,
+    card,
     width: Math.max(EMPTY_AREA.width, right + PAD),
     height: Math.max(EMPTY_AREA.height, bottom + PAD + (servers > MAX_LINKED ? NOTE : 0)),
     hiddenClients: collapsed ? clients : 0,
   };
 }
 
-/** Positions all datacenters with their nodes: those without a saved position are placed in a row, and none overlap. */
+/**
+ * Positions all datacenters with their nodes: those without a saved position are placed in a row, and none overlap.
+ *
+ * @param lists whether the cards list what runs on their nodes
+ */
 export function arrange(
   draft: Draft,
   layout: Layout,
   collapsed: ReadonlySet<string> = new Set(),
+  lists = false,
 ): PlacedArea[] {
   const ids = nodeIds(draft);
   const names = areaIds(draft);
   const placed: PlacedArea[] = [];
   for (const [index, datacenter] of draft.datacenters.entries()) {
     const id = names[index] ?? `dc:${index}`;
-    const area = placeArea(datacenter, index, id, ids, layout, collapsed.has(id));
+    const area = placeArea(datacenter, index, id, ids, layout, collapsed.has(id), lists ? LIST_CARD : CARD);
     const next = Math.max(0, ...placed.map((other) => other.x + other.width + AREA_GAP));
     placed.push(aside({ ...area, ...(layout[id] ?? { x: next, y: placed[0]?.y ?? 0 }) }, placed));
   }

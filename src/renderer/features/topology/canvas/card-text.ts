@@ -10,6 +10,8 @@ import type { Tone } from '../../../ui/parts.js';
 import { causeText } from './causes.js';
 import type { Names } from './flow.js';
 import type { AreaData, CardData } from './graph.js';
+import { stateText } from './row-text.js';
+import { isFailure } from './workloads.js';
 
 interface StatusLine {
   readonly tone: Tone;
@@ -138,7 +140,7 @@ const FAILING = {
   both: msg`Resolver, registrar failed`,
 };
 
-/** Returns the last line of a card, the node's status. */
+/** Returns the node's status. */
 export function statusLine(data: CardData): StatusLine {
   const { live, doing, operation, ghost, presence, checkFailed } = data;
   const line = (tone: Tone, text: Message): StatusLine => ({ tone, text });
@@ -157,12 +159,13 @@ export function statusLine(data: CardData): StatusLine {
   const { tone, text } = STATE_WORDS[state];
   if (ghost && !gone) return line('warn', msg`not in this topology`);
   if (data.failing !== undefined && tone !== 'bad') return line('bad', FAILING[data.failing]);
-  if (data.namesDown !== undefined && tone !== 'bad') return line('bad', msg`Down: ${data.namesDown}`);
+  // The rows of a full card say what is wrong with its services.
+  const isListed = !data.compact && data.list?.rows.some(({ state }) => isFailure(state)) === true;
+  if (data.namesDown !== undefined && tone !== 'bad' && !isListed)
+    return line('bad', msg`Down: ${data.namesDown}`);
   if (state === 'maintenance' && maintenance) return line(tone, msg`${text}: ${maintenance}`);
   if (tone !== 'good' || data.criticalAccepted) return line(tone, text);
-  if (data.criticalService !== undefined)
-    return line('warn', msg`${text} · ${data.criticalService} critical`);
-  if (critical > 0)
+  if (critical > 0 && !isListed)
     return line(
       'warn',
       msg`${text} · ${plural(critical, msg`1 check critical`, msg`${critical} checks critical`)}`,
@@ -203,33 +206,53 @@ export function spokenNames(say: Say): Names {
   };
 }
 
-const CHECK_LABELS = {
-  none: msg`no check`,
-  incomplete: msg`at least one has no check`,
-  passing: msg`all checks passing`,
-  warning: msg`a check has a warning`,
-  critical: msg`a check is critical`,
-};
-
-/** Returns e.g. `3 services, worst check critical`; without the health if there is no live data. */
-export function servicesText({ services, servicesHealth, stale }: CardData, say: Say): string {
-  const count = say(plural(services, msg`1 service`, msg`${services} services`));
-  return servicesHealth === null || stale ? count : say(msg`${count}, ${CHECK_LABELS[servicesHealth]}`);
+/** Returns the line below a card's title: its address or, if its host is named by that, its node's name. */
+export function placeOf({ name, title, address }: CardData, say: Say): string {
+  if (address === '') return say(msg`no address yet`);
+  return title === address ? name : address;
 }
 
-/** Returns where a node runs: its host, unless that name says nothing new, and its address. */
-export function placeOf({ name, host = '', address }: CardData, say: Say): string[] {
-  return [
-    ...(['', name, address].includes(host) ? [] : [host]),
-    address === '' ? say(msg`no address yet`) : address,
-  ];
+export const titleOf = ({ title }: CardData, say: Say): string => (title === '' ? say(msg`no name`) : title);
+
+/** Returns the name by which Consul knows a card's machine, unless the title says it. */
+export const nodeNameOf = ({ name, title }: CardData, say: Say): string[] =>
+  name === title || name === '' ? [] : [say(msg`node ${name}`)];
+
+/** Returns the count on a compact card: `12`, or `1/30` if one fails. */
+export const countText = ({ count }: CardData): string =>
+  count === undefined ? '' : count.failing === 0 ? String(count.all) : `${count.failing}/${count.all}`;
+
+/** Returns the color of a compact card, which stands for its workloads too. */
+export function compactTone(data: CardData): Tone {
+  if (data.stale) return 'muted';
+  return (data.count?.failing ?? 0) > 0 ? 'bad' : statusLine(data).tone;
+}
+
+/** Returns what a card says about its workloads. Screen readers find the rows themselves in its list. */
+export function workloadsText({ list, count }: CardData, say: Say): string[] {
+  if (list !== undefined)
+    return list.rows.map((row) =>
+      row.state === 'passing' ? row.name : `${row.name} ${stateText(row, say)}`,
+    );
+  if (count === undefined) return [];
+  const { all, failing } = count;
+  const instances = plural(all, msg`1 instance`, msg`${all} instances`);
+  return [say(failing === 0 ? instances : msg`${instances}, ${failing} failing`)];
+}
+
+/** Returns the summary of a datacenter's services: `4 services`, and what is down. */
+export function servicesSummary({ count, down }: NonNullable<AreaData['services']>): [Message, Message?] {
+  const all = plural(count, msg`1 service`, msg`${count} services`);
+  if (down.length === 0) return [all];
+  return [all, plural(down.length, msg`${down[0] ?? ''} is down`, msg`${down.length} services are down`)];
 }
 
 function cardName(data: CardData, say: Say): string {
   const { live, doing } = data;
   const line = statusLine(data);
   const parts = [
-    data.name === '' ? say(msg`no name`) : data.name,
+    titleOf(data, say),
+    ...nodeNameOf(data, say),
     say(data.role === 'client' ? msg`client` : msg`server`),
     ...(data.flag ? [say(msg`bootstrap server`)] : []),
     ...(live?.leader === true && !data.stale && live.state !== 'leader' ? [say(msg`leader`)] : []),
@@ -240,11 +263,10 @@ function cardName(data: CardData, say: Say): string {
     ...(data.namesDown === undefined ? [] : [say(msg`Down: ${data.namesDown}`)]),
     ...(data.unmanaged ? [say(msg`Not adopted yet`)] : []),
     ...(data.ghost ? [say(msg`not in this topology`)] : []),
-    ...(data.services > 0 ? [servicesText(data, say)] : []),
-    ...(data.serviceNames === '' ? [] : [data.serviceNames]),
+    ...workloadsText(data, say),
     ...(data.cause === undefined ? [] : [say(causeText(data.cause))]),
     ...(data.errors > 0 ? [say(msg`has problems`)] : []),
-    ...placeOf(data, say),
+    data.address === '' ? say(msg`no address yet`) : data.address,
   ];
   return parts.join(', ');
 }

@@ -84,7 +84,12 @@ export function elementsOf(
   const isNext = (index: number): boolean => Math.abs(index - focus) <= 1 || index === nodes.length - 1;
   const elements = nodes.flatMap((node, index): FlowNode | [] => {
     if (node.type === 'area')
-      return { ...node, ariaLabel: names.area(node.data), ...(crowds.has(node.id) ? CROWDED_AREA : {}) };
+      return {
+        ...node,
+        ariaLabel: names.area(node.data),
+        ...(node.data.outline !== undefined && LOW_AREA),
+        ...(crowds.has(node.id) && CROWDED_AREA),
+      };
     if (!painted.has(node.id)) return { ...node, ariaLabel: names.card(node.data) };
     const selected = node.selected === true;
     if (node.id === pointed || node.id === target || isNext(index) || (selected && few)) {
@@ -103,6 +108,9 @@ export function elementsOf(
 
 /** A crowded area fills the viewport: dragging inside it pans, and dragging its heading moves it. */
 const CROWDED_AREA = { className: 'crowded', style: { pointerEvents: 'none' } } as const;
+
+/** Only the outline takes the pointer, not the unused room below it. */
+const LOW_AREA = { className: 'low', style: { pointerEvents: 'none' } } as const;
 
 /** Side of a tile, in pixels of the screen. */
 export const TILE = 256;

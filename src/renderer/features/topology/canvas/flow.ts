@@ -3,17 +3,20 @@ import type { Edge, Node } from '@xyflow/react';
 import type { DraftNode } from '../../../../shared/topology/index.js';
 import type { Fields } from '../../../../shared/topology/lenient.js';
 import type { Selected } from '../../../stores/ui.js';
-import type { PlacedArea, PlacedNode } from './arrange.js';
+import { PAD, type PlacedArea, type PlacedNode } from './arrange.js';
 import {
   type AreaData,
   areaDataOf,
   type CardData,
   cardOf,
+  drawnHeight,
+  type Ghost,
   ghostsOf,
   heightWith,
+  listAt,
   type View,
 } from './graph.js';
-import { CARD } from './layout.js';
+import { LIST_CARD } from './layout.js';
 import { type Link, linksOf } from './links.js';
 
 export type CardNode = Node<CardData, 'card'>;
@@ -35,30 +38,42 @@ const isAt = (card: CardNode, node: PlacedNode, area: PlacedArea): boolean =>
   card.parentId === area.id &&
   card.position.x === node.x &&
   card.position.y === node.y &&
-  card.height === node.height;
+  card.width === node.width;
 
 function cardNode(node: PlacedNode, area: PlacedArea, view: View): CardNode {
   const known = knownCards.get(node.draft);
   if (known?.view === view && isAt(known.card, node, area)) return known.card;
+  const data = cardOf(node, area, view);
   const card: CardNode = {
     id: node.id,
     type: 'card',
     parentId: area.id,
     position: { x: node.x, y: node.y },
-    data: cardOf(node, area, view),
+    data,
     width: node.width,
-    height: node.height,
+    height: drawnHeight(data),
     selected: false,
   };
   knownCards.set(node.draft, { view, card });
   return card;
 }
 
+/** Returns the height of an area without the room that its lowest cards do not use. */
+function outlineOf(area: PlacedArea, cards: readonly CardNode[], ghosts: readonly Ghost[]): number {
+  if (area.card !== LIST_CARD || cards.length === 0) return heightWith(area, ghosts);
+  const room = Math.max(...area.nodes.map(({ y, height }) => y + height));
+  const used = Math.max(...cards.map(({ position, height = 0 }) => position.y + height));
+  return Math.max(area.height - (room - used), ...ghosts.map(({ y, data }) => y + drawnHeight(data) + PAD));
+}
+
 /** Returns each area followed by its cards, none of them selected. */
 export function flowNodes(areas: readonly PlacedArea[], view: View): FlowNode[] {
   return areas.flatMap((area): FlowNode[] => {
     const ghosts = ghostsOf(area, view);
-    const data = areaDataOf(area, view);
+    const cards = area.nodes.map((node) => cardNode(node, area, view));
+    const height = heightWith(area, ghosts);
+    const outline = outlineOf(area, cards, ghosts);
+    const data = { ...areaDataOf(area, view), ...(outline < height && { outline }) };
     return [
       {
         id: area.id,
@@ -66,11 +81,11 @@ export function flowNodes(areas: readonly PlacedArea[], view: View): FlowNode[] 
         position: { x: area.x, y: area.y },
         data,
         width: area.width,
-        height: heightWith(area, ghosts),
+        height,
         zIndex: -1,
         selected: false,
       },
-      ...area.nodes.map((node) => cardNode(node, area, view)),
+      ...cards,
       ...ghosts.map(
         (ghost): CardNode => ({
           id: ghost.id,
@@ -78,7 +93,8 @@ export function flowNodes(areas: readonly PlacedArea[], view: View): FlowNode[] 
           parentId: area.id,
           position: { x: ghost.x, y: ghost.y },
           data: ghost.data,
-          ...CARD,
+          width: area.card.width,
+          height: drawnHeight(ghost.data),
           draggable: false,
           selectable: false,
         }),
@@ -96,6 +112,24 @@ export function withSelection(nodes: readonly FlowNode[], selection: readonly Se
   return nodes.map((node) => (isSelected(node) ? { ...node, selected: true } : node));
 }
 
+/** A compact card that is selected alone. It shows its full card above the others. */
+export interface Opened {
+  readonly area: PlacedArea;
+  readonly node: PlacedNode;
+}
+
+const ABOVE = 5;
+
+export function withOpened(nodes: FlowNode[], opened: Opened | undefined, view: View): FlowNode[] {
+  if (opened === undefined) return nodes;
+  const list = listAt(opened.node.draft, opened.area, view);
+  return nodes.map((node) =>
+    node.id === opened.node.id && node.type === 'card'
+      ? { ...node, zIndex: ABOVE, data: { ...node.data, list } }
+      : node,
+  );
+}
+
 /** Returns the document item that a node represents. */
 export const itemOf = ({ data }: FlowNode): Selected =>
   data.kind === 'area' ? { kind: 'datacenter', datacenter: data.index } : { kind: 'node', ...data.ref };
@@ -107,8 +141,22 @@ const keyOf = (item: Selected): string =>
       ? `datacenter/${item.datacenter}`
       : `host/${item.host}`;
 
+/** Returns the areas with their cards as high as they are drawn. */
+export const asDrawn = (areas: readonly PlacedArea[], view: View): PlacedArea[] =>
+  areas.map((area) =>
+    area.card === LIST_CARD
+      ? {
+          ...area,
+          nodes: area.nodes.map((node) => ({
+            ...node,
+            height: drawnHeight(cardNode(node, area, view).data),
+          })),
+        }
+      : area,
+  );
+
 export function flowEdges(areas: readonly PlacedArea[], view: View): LinkEdge[] {
-  return linksOf(areas, view).map((link) => ({
+  return linksOf(asDrawn(areas, view), view).map((link) => ({
     id: link.id,
     type: 'link',
     source: link.source,

@@ -1,37 +1,31 @@
 /** Combines the document, live data and running steps into the data of cards and areas. Pure. */
 
+import type { HostContainers } from '../../../../shared/capabilities/registrar/live/containers.js';
 import type { ProblemRow } from '../../../../shared/doctor/overview.js';
 import type { Finding as Fault } from '../../../../shared/doctor/types.js';
 import { groupBy } from '../../../../shared/group-by.js';
 import {
-  type CheckStatus,
-  isMaintenanceCheck,
   type LastObservation,
-  type LiveCheck,
   type LiveDatacenter,
   type LiveNode,
   type LiveProblem,
   nodePresence,
   type Presence,
-  worstOf,
 } from '../../../../shared/live/index.js';
 import { type NodeState, nodeState } from '../../../../shared/live/outline.js';
 import { type Companion, FAILED_COMPANION } from '../../../../shared/live/problems.js';
+import { judgedServices } from '../../../../shared/live/service-health.js';
 import { oncePer } from '../../../../shared/memo.js';
 import type { Plan, StepKind } from '../../../../shared/plan/types.js';
-import type {
-  Draft,
-  DraftHost,
-  DraftNode,
-  DraftService,
-  Finding,
-} from '../../../../shared/topology/index.js';
+import type { Draft, DraftHost, DraftNode, Finding } from '../../../../shared/topology/index.js';
 import type { Quorum } from '../../../../shared/values/index.js';
 import type { NodeOperation } from '../../../commands/nodes.js';
 import type { StepRun } from '../../../stores/step-run.js';
 import { PAD, type PlacedArea, type PlacedNode } from './arrange.js';
+import { type CardList, heightOf, listOf } from './card-rows.js';
 import { type Cause, causeAt } from './causes.js';
-import { CARD, COMPACT, MAX_LINKED } from './layout.js';
+import { CARD, COMPACT, LIST_CARD, MAX_LINKED } from './layout.js';
+import { isFailure, type Sources, workloadsOf } from './workloads.js';
 
 /** Live data that a card shows; limited to this, so that a card re-renders only if it looks different. */
 type CardLive = Pick<LiveNode, 'status' | 'leader' | 'version' | 'container'> & {
@@ -45,6 +39,8 @@ export interface CardData {
   readonly [key: string]: unknown;
   readonly kind: 'card';
   readonly name: string;
+  /** The name of its machine: that of its host or, without one, of its node. */
+  readonly title: string;
   readonly address: string;
   readonly role: DraftNode['role'];
   /** Whether this is the bootstrap server. */
@@ -71,18 +67,14 @@ export interface CardData {
   readonly checkFailed?: true;
   /** Present if its agent is imported and not adopted yet. */
   readonly unmanaged?: true;
-  /** Number of services besides the agent: those in the document and those registered with the agent. */
-  readonly services: number;
-  /** Names of these services, with the number of instances if there are several: `api, web ×2`. */
-  readonly serviceNames: string;
-  /** Present if exactly one of them has a critical check. */
-  readonly criticalService?: string;
+  /** Present if it lists what runs on its node. A compact card has a list while it is open. */
+  readonly list?: CardList;
+  /** For a compact card: the number of its workloads, and of those that fail. Absent if it has none. */
+  readonly count?: { readonly all: number; readonly failing: number };
   /** The names that are down and have an instance here, separated by commas. */
   readonly namesDown?: string;
   /** Its critical checks are all muted or excused. */
   readonly criticalAccepted?: true;
-  /** The worst status of their checks; null if there is no live data. */
-  readonly servicesHealth: ServicesHealth | null;
 }
 
 export interface AreaData {
@@ -101,6 +93,10 @@ export interface AreaData {
   readonly leaderless: boolean;
   /** Current state of the voters; null if unknown. */
   readonly quorum: Quorum | null;
+  /** Present if it has services: their number, and the names that are down. */
+  readonly services?: { readonly count: number; readonly down: readonly string[] };
+  /** Present if its cards leave room at its bottom: the height of its outline. */
+  readonly outline?: number;
 }
 
 export interface View extends LastObservation {
@@ -116,6 +112,8 @@ export interface View extends LastObservation {
   readonly operations?: ReadonlyMap<string, NodeOperation>;
   /** What a diagnosis found, and still holds. */
   readonly faults?: readonly Fault[];
+  /** The containers of the hosts whose cards are in view, by host. */
+  readonly containers?: ReadonlyMap<string, HostContainers | 'failed'>;
 }
 
 /** Returns the live data of an area; undefined if there is none. */
@@ -137,18 +135,6 @@ const staleIn = (view: View, area: PlacedArea): boolean =>
   view.liveState !== null &&
   (view.liveState.staleSince !== null || (liveOf(view, area)?.staleSince ?? null) !== null);
 
-/** `none`: no service has a check. `incomplete`: all checks pass, but a service has none. */
-type ServicesHealth = CheckStatus | 'none' | 'incomplete';
-
-function servicesHealthOf(instances: readonly { readonly checks: readonly LiveCheck[] }[]): ServicesHealth {
-  // Maintenance mode is intentional and does not count as unhealthy.
-  const healths = instances.map(({ checks }) => worstOf(checks.filter(({ id }) => !isMaintenanceCheck(id))));
-  if (healths.includes('critical')) return 'critical';
-  if (healths.includes('warning')) return 'warning';
-  if (!healths.includes('passing')) return 'none';
-  return healths.includes('none') ? 'incomplete' : 'passing';
-}
-
 /** Returns a lookup function backed by a cached index: each card searches among thousands of items. */
 function indexed<S extends object, T>(index: (source: S) => ReadonlyMap<string, readonly T[]>) {
   const indexOf = oncePer(index);
@@ -164,16 +150,6 @@ const nodesOn = indexed((draft: Draft) =>
   ),
 );
 const membersNamed = indexed((nodes: readonly LiveNode[]) => groupBy(nodes, ({ name }) => name));
-const instancesOn = indexed((services: NonNullable<View['liveState']>['services']) =>
-  groupBy(
-    services
-      .filter(({ name }) => name !== 'consul')
-      .flatMap(({ datacenter, name, instances }) =>
-        instances.map(({ node, id, checks }) => ({ node, id, checks, datacenter, name })),
-      ),
-    ({ datacenter, node }) => `${datacenter}/${node}`,
-  ),
-);
 
 const problemsAt = indexed((rows: readonly ProblemRow[]) =>
   groupBy(
@@ -212,30 +188,39 @@ const criticalAt = indexed((problems: readonly LiveProblem[]) =>
   ),
 );
 
-const NO_SERVICES = { services: 0, serviceNames: '', servicesHealth: null };
+type Place = Pick<DraftNode, 'name' | 'host' | 'services'>;
 
-/** Returns the services of a node without Consul's own. */
-function servicesOf(
-  view: View,
-  datacenter: string | undefined,
-  node: string | undefined,
-  declared: readonly DraftService[],
-): Pick<CardData, 'services' | 'serviceNames' | 'servicesHealth' | 'criticalService'> {
-  if (view.liveState === null && declared.length === 0) return NO_SERVICES;
-  const live = instancesOn(view.liveState?.services, `${datacenter}/${node}`);
-  if (declared.length + live.length === 0) return NO_SERVICES;
-  const namesById = new Map([...declared, ...live].map(({ id, name }) => [id ?? '', name ?? '']));
-  const names = [...groupBy([...namesById.values()].filter(Boolean).sort(), (name) => name)];
-  const [critical, ...others] = new Set(
-    live.flatMap(({ name, checks }) => (worstOf(checks) === 'critical' ? name : [])),
-  );
-  return {
-    services: namesById.size,
-    ...(critical !== undefined && others.length === 0 && { criticalService: critical }),
-    serviceNames: names.map(([name, { length }]) => (length === 1 ? name : `${name} ×${length}`)).join(', '),
-    servicesHealth: live.length === 0 ? null : servicesHealthOf(live),
-  };
+const sourcesOf = ({ name = '', services }: Place, area: PlacedArea, { liveState }: View): Sources => ({
+  liveState,
+  datacenter: area.draft.name ?? '',
+  node: name,
+  declared: services,
+});
+
+export function listAt(place: Place, area: PlacedArea, view: View): CardList {
+  const read = view.containers?.get(place.host ?? '');
+  const listing = read === 'failed' ? undefined : read;
+  const unread = read === 'failed' || (listing?.problem !== undefined && listing.containers.length === 0);
+  const sources = { ...sourcesOf(place, area, view), listing };
+  return listOf(workloadsOf(sources), { ...sources, stale: staleIn(view, area), unread });
 }
+
+/** Returns what a card shows of its workloads. */
+function workloadsAt(
+  place: Place,
+  area: PlacedArea,
+  view: View,
+  compact: boolean,
+): Pick<CardData, 'list' | 'count'> {
+  if (area.card !== LIST_CARD) return {};
+  if (!compact) return { list: listAt(place, area, view) };
+  const all = workloadsOf(sourcesOf(place, area, view));
+  const failing = all.filter(({ state }) => isFailure(state)).length;
+  return all.length === 0 ? {} : { count: { all: all.length, failing } };
+}
+
+export const drawnHeight = ({ list, compact }: CardData): number =>
+  compact ? COMPACT.height : list === undefined ? CARD.height : heightOf(list);
 
 /** Returns the data of a node's card. */
 export function cardOf(node: PlacedNode, area: PlacedArea, view: View): CardData {
@@ -248,16 +233,18 @@ export function cardOf(node: PlacedNode, area: PlacedArea, view: View): CardData
   const place = `${area.draft.name}/${draft.name}`;
   const hasCritical = (live?.checks.critical ?? 0) > 0 && view.liveState?.verdicts !== undefined;
   const isAccepted = hasCritical && criticalAt(view.liveState?.problems, place).length === 0;
+  const compact = node.height === COMPACT.height;
   const operation = view.operations?.get(draft.name ?? '');
   return {
     kind: 'card',
     name: draft.name ?? '',
+    title: draft.host ?? draft.name ?? '',
     address: host?.advertise ?? host?.address ?? (view.liveState?.connection && live?.address) ?? '',
     role: draft.role,
     flag: server && draft.bootstrap,
     ref: node.ref,
     host: draft.host,
-    compact: node.height === COMPACT.height,
+    compact,
     live: live && datacenter ? shownOf(live, datacenter) : null,
     presence: nodePresence(view, live),
     ghost: false,
@@ -275,11 +262,11 @@ export function cardOf(node: PlacedNode, area: PlacedArea, view: View): CardData
     ...(operation === undefined ? {} : { operation }),
     ...(checkFailed ? { checkFailed } : {}),
     ...(host?.unmanaged && { unmanaged: true }),
-    ...servicesOf(view, area.draft.name, draft.name, draft.services),
+    ...workloadsAt(draft, area, view, compact),
   };
 }
 
-interface Ghost {
+export interface Ghost {
   readonly id: string;
   readonly x: number;
   readonly y: number;
@@ -296,14 +283,16 @@ export function ghostsOf(area: PlacedArea, view: View): Ghost[] {
   const unknown = datacenter.nodes.filter(
     ({ inTopology, status }) => !inTopology && status !== 'left' && status !== 'leaving',
   );
-  const columns = Math.max(1, Math.floor((area.width - 2 * PAD + GHOST_GAP) / (CARD.width + GHOST_GAP)));
+  const { width, height } = area.card;
+  const columns = Math.max(1, Math.floor((area.width - 2 * PAD + GHOST_GAP) / (width + GHOST_GAP)));
   return unknown.map((live, i) => ({
     id: `ghost:${area.draft.name ?? ''}/${live.name}`,
-    x: PAD + (i % columns) * (CARD.width + GHOST_GAP),
-    y: area.height + Math.floor(i / columns) * (CARD.height + GHOST_GAP),
+    x: PAD + (i % columns) * (width + GHOST_GAP),
+    y: area.height + Math.floor(i / columns) * (height + GHOST_GAP),
     data: {
       kind: 'card',
       name: live.name,
+      title: live.name,
       address: live.address,
       role: live.role,
       flag: false,
@@ -317,14 +306,14 @@ export function ghostsOf(area: PlacedArea, view: View): Ghost[] {
       doing: null,
       errors: 0,
       ...causeAt(view, area.draft.name, live.name),
-      ...servicesOf(view, area.draft.name, live.name, []),
+      ...workloadsAt({ name: live.name, host: undefined, services: [] }, area, view, false),
     },
   }));
 }
 
 /** Returns the height of an area including its ghosts. */
 export const heightWith = (area: PlacedArea, ghosts: readonly Ghost[]): number =>
-  Math.max(area.height, ...ghosts.map((ghost) => ghost.y + CARD.height + PAD));
+  Math.max(area.height, ...ghosts.map((ghost) => ghost.y + area.card.height + PAD));
 
 export function areaDataOf(area: PlacedArea, view: View): AreaData {
   const servers = area.draft.nodes.filter((node) => node.role === 'server').length;
@@ -346,7 +335,19 @@ export function areaDataOf(area: PlacedArea, view: View): AreaData {
       live.staleSince === null &&
       live.nodes.some((n) => n.status === 'alive'),
     quorum: staleIn(view, area) ? null : (live?.quorum ?? null),
+    ...servicesIn(area, view),
   };
+}
+
+function servicesIn(area: PlacedArea, view: View): Pick<AreaData, 'services'> {
+  if (view.liveState === null || staleIn(view, area)) return {};
+  const services = judgedServices(view.liveState.services, view.liveState.verdicts).filter(
+    ({ datacenter, name }) => datacenter === area.draft.name && name !== 'consul',
+  );
+  const down = services.flatMap(({ name, verdict }) =>
+    verdict?.state !== 'down' || verdict.muted ? [] : [[...verdict.tags.slice(0, 1), name].join('.')],
+  );
+  return services.length === 0 ? {} : { services: { count: services.length, down } };
 }
 
 /** Returns the number of errors of each node, including those of its host, by the node's path: `datacenters.0.nodes.1`. */

@@ -1,6 +1,6 @@
 /** Paints cards on a 2D canvas, with the dimensions of card.module.css. */
 import type { Tone } from '../../../ui/parts.js';
-import { splitName, statusLine } from './card-text.js';
+import { compactTone, countText, splitName } from './card-text.js';
 import { boxOf } from './detail.js';
 import type { CardNode } from './flow.js';
 import type { CardData } from './graph.js';
@@ -31,8 +31,6 @@ export function currentPaints(): Paints {
 }
 
 const hasMark = ({ errors, cause }: CardData): boolean => errors > 0 || cause !== undefined;
-
-const toneOf = (data: CardData): Tone => (data.stale ? 'muted' : statusLine(data).tone);
 
 function fill(pen: Pen, colour: string, alpha = 1): void {
   pen.fillStyle = colour;
@@ -77,7 +75,7 @@ const isGone = ({ data }: CardNode): boolean =>
 /** When zoomed far out, a card shows only its status: pale if healthy, solid if it needs attention. */
 function paintFar(pen: Pen, card: CardNode, paints: Paints): void {
   const { data } = card;
-  const tone = hasMark(data) || isGone(card) ? 'bad' : toneOf(data);
+  const tone = hasMark(data) || isGone(card) ? 'bad' : compactTone(data);
   outline(pen, card, 1);
   if (tone === 'good' && data.live?.leader === true) fill(pen, paints.leader);
   else fill(pen, paints[tone], tone === 'good' || tone === 'muted' ? 0.35 : 1);
@@ -90,14 +88,25 @@ function paintNear(pen: Pen, card: CardNode, paints: Paints): void {
   const middle = y + height / 2;
   outline(pen, card, 0.75);
   if (!data.stale && !data.ghost) fill(pen, paints.card);
+  const isFailing = !data.stale && (data.count?.failing ?? 0) > 0;
+  if (isFailing) fill(pen, paints.bad, 0.1);
   if (card.selected === true) stroke(pen, paints.accent, 2.5);
+  else if (isFailing) stroke(pen, paints.bad, 1.5);
   else if (isGone(card)) stroke(pen, paints.bad, 1.5, [4, 3]);
   else if (data.ghost) stroke(pen, paints.muted, 1.5, [1.5, 2]);
   else stroke(pen, paints.line, 1.5);
   circle(pen, x + 15.5, middle, 4.5);
-  fill(pen, paints[toneOf(data)]);
-  pen.fillStyle = isGone(card) ? paints.quiet : paints.text;
-  pen.fillText(fitted(pen, data.name, width - (hasMark(data) ? 63 : 39)), x + 28, middle + 4);
+  fill(pen, paints[compactTone(data)]);
+  let end = x + width - (hasMark(data) ? 35 : 11);
+  if (data.count !== undefined) {
+    const count = countText(data);
+    end -= pen.measureText(count).width;
+    pen.fillStyle = isFailing ? paints.bad : paints.quiet;
+    pen.fillText(count, end, middle + 4);
+    end -= 8;
+  }
+  pen.fillStyle = isFailing ? paints.bad : isGone(card) ? paints.quiet : paints.text;
+  pen.fillText(fitted(pen, data.title, end - x - 28), x + 28, middle + 4);
   if (!hasMark(data)) return;
   const mark = x + width - 19;
   circle(pen, mark, middle, 6.7);

@@ -24,9 +24,11 @@ import {
   keep,
   type LinkEdge,
   sameOr,
+  withOpened,
   withSelection,
 } from './flow.js';
 import { type Activity, activitiesOf, errorsByNode, type View } from './graph.js';
+import { openedIn, useContainersInView } from './in-view.js';
 import { areasOf, useCanvas } from './state.js';
 import { useAfterPaint } from './useAfterPaint.js';
 
@@ -55,7 +57,10 @@ export function useGraph(): Graph {
   const collapsed = useCanvas((state) => state.collapsed);
   const doing = useActivities();
   const operations = useNodeOperations((state) => state.pending);
-  const areas = useMemo(() => areasOf(draft, layout, collapsed), [draft, layout, collapsed]);
+  const lists = useCanvas((state) => state.lists);
+  const areas = useMemo(() => areasOf(draft, layout, collapsed, lists), [draft, layout, collapsed, lists]);
+  const opened = useMemo(() => openedIn(areas, selection), [areas, selection]);
+  const containers = useContainersInView(areas, opened);
   const errors = useReused(useMemo(() => errorsByNode(draft, findings), [draft, findings]));
   const failed = useReused(useFailedChecks());
   const faults = useReused(useDoctor((state) => state.faults));
@@ -71,12 +76,16 @@ export function useGraph(): Graph {
       operations,
       faults,
       problems,
+      containers,
       failedHosts: failed.map(({ host }) => host),
     }),
-    [hosts, liveState, hostPresence, doing, errors, operations, faults, failed, problems],
+    [hosts, liveState, hostPresence, doing, errors, operations, faults, failed, problems, containers],
   );
   const drawn = useKept(useMemo(() => flowNodes(areas, view), [areas, view]));
-  const nodes = useMemo(() => withSelection(drawn, selection), [drawn, selection]);
+  const nodes = useMemo(
+    () => withOpened(withSelection(drawn, selection), opened, view),
+    [drawn, selection, opened, view],
+  );
   const edges = useKept(useMemo(() => flowEdges(areas, view), [areas, view]));
   return { nodes, edges, areas, current: draft === latest };
 }

@@ -38,6 +38,17 @@ export function useCanvasView(current: boolean): void {
   useEffect(() => {
     if (shown.current !== null && !useCanvas.getState().moved) fit({ readable: true });
   }, [width, height, fit]);
+  const lists = useCanvas((state) => state.lists);
+  const fitted = useRef(lists);
+  useEffect(() => {
+    if (lists === fitted.current) return;
+    // React Flow has the larger cards one frame later.
+    const frame = requestAnimationFrame(() => {
+      fitted.current = lists;
+      if (!useCanvas.getState().moved) fit({ readable: true });
+    });
+    return () => cancelAnimationFrame(frame);
+  }, [lists, fit]);
   /** Returns whether a card or an area is completely visible. */
   const isWhole = useCallback(
     (id: string): boolean => {

@@ -5,24 +5,13 @@ import { msg } from '../../../../shared/text/index.js';
 import type { DocumentModel } from '../../../../shared/topology/index.js';
 import { type Say, sayNow } from '../../../i18n/index.js';
 import { arrange, type PlacedArea } from '../canvas/arrange.js';
-import { areaSummary, placeOf, statusLine } from '../canvas/card-text.js';
+import { areaSummary } from '../canvas/card-text.js';
+import { asDrawn } from '../canvas/flow.js';
 import type { Box } from '../canvas/geometry.js';
-import { areaDataOf, type CardData, cardOf, ghostsOf, heightWith, type View } from '../canvas/graph.js';
-import { CARD, type Size } from '../canvas/layout.js';
+import { areaDataOf, cardOf, ghostsOf, heightWith, type View } from '../canvas/graph.js';
 import { type Link, labelOf, lineOf, linksOf } from '../canvas/links.js';
-import {
-  type Colours,
-  crown,
-  DARK,
-  FONT,
-  flag,
-  group,
-  LIGHT,
-  roleMark,
-  tag,
-  text,
-  xml,
-} from './svg-parts.js';
+import { card } from './card.js';
+import { type Colours, DARK, FONT, group, LIGHT, tag, text, xml } from './svg-parts.js';
 
 interface Brush {
   readonly say: Say;
@@ -31,36 +20,6 @@ interface Brush {
 }
 
 const MARGIN = 32;
-
-function card(data: CardData, { width, height }: Size, { c, say }: Brush): string {
-  const { tone, key, text: status } = statusLine(data);
-  // A picture without live data shows what each node is.
-  const words = key === 'unseen' ? say(data.role === 'client' ? msg`client` : msg`server`) : say(status);
-  const toneColour = { good: c.good, warn: c.warn, bad: c.bad, muted: c.link, accent: c.accent }[tone];
-  const dot = data.stale ? c.link : toneColour;
-  const gone = !data.stale && (data.live?.status === 'failed' || data.live?.status === 'left');
-  const border = gone
-    ? `stroke="${c.bad}" stroke-dasharray="5 3"`
-    : data.ghost
-      ? `stroke="${c.link}" stroke-dasharray="1.5 3"`
-      : `stroke="${c.line}"`;
-  const fill = data.ghost || data.stale ? 'none' : c.panel;
-  if (data.compact)
-    return `<rect width="${width}" height="${height}" rx="${height / 2}" fill="${fill}" ${border} stroke-width="1.5"/>
-<circle cx="15" cy="${height / 2}" r="4.5" fill="${dot}"/>
-${text(27, height / 2 + 4, data.name, { size: 12, fill: c.text, width: width - 36, name: true })}`;
-  const leader = data.live?.leader === true && !data.stale;
-  const marks = (leader ? 24 : 0) + (data.flag ? 22 : 0);
-  return `<rect width="${width}" height="${height}" rx="12" fill="${fill}" ${border} stroke-width="1.5"/>
-${roleMark(12, 14, c, data.role === 'client')}
-${text(50, 26, data.name === '' ? say(msg`no name`) : data.name, { size: 13.5, weight: 650, fill: gone ? c.muted : c.text, width: width - 62 - marks, name: true })}
-${text(50, 43, placeOf(data, say).join(' · '), { size: 11, fill: c.muted, width: width - 54 })}
-${data.flag ? flag(width - 24 - (leader ? 24 : 0), 10, c) : ''}
-${leader ? crown(width - 27, 10, c) : ''}
-<path d="M 12 ${height - 29} H ${width - 12}" stroke="${c.line}"/>
-<circle cx="16.5" cy="${height - 14.5}" r="4.5" fill="${dot}"/>
-${text(29, height - 10.5, words, { size: 12, fill: tone === 'bad' ? c.bad : c.muted, width: width - 42 })}`;
-}
 
 function outline(area: PlacedArea, height: number, { c, say, view }: Brush): string {
   const data = areaDataOf(area, view);
@@ -103,15 +62,18 @@ function boxesOf(areas: readonly PlacedArea[]): Map<string, Box> {
   );
 }
 
-/** Returns the SVG of a document, with live data if available. It is well-formed XML for any names in the document. */
+/**
+ * Returns the SVG of a document, with live data if available. It is well-formed XML for any names in the document.
+ * @param lists whether the cards list their services
+ */
 export function pictureOf(
   model: DocumentModel,
   layout: Layout,
   liveState: LiveState | null,
   dark: boolean,
+  lists = false,
 ): string {
   const { draft } = model;
-  const areas = arrange(draft, layout);
   const view: View = {
     hosts: draft.hosts,
     liveState,
@@ -119,6 +81,7 @@ export function pictureOf(
     doing: [],
     errors: {},
   };
+  const areas = asDrawn(arrange(draft, layout, new Set(), lists), view);
   const brush: Brush = { say: sayNow, c: dark ? DARK : LIGHT, view };
   const boxes = boxesOf(areas);
   const lines = linksOf(areas, view).map((link) => line(link, boxes, brush));
@@ -134,9 +97,11 @@ export function pictureOf(
   const height = Math.max(160, ...drawn.map((entry) => entry.area.y + entry.height + MARGIN - top));
   const cards = drawn.flatMap(({ area, ghosts }) => [
     ...area.nodes.map((node) =>
-      group(area.x + node.x, area.y + node.y, card(cardOf(node, area, view), node, brush)),
+      group(area.x + node.x, area.y + node.y, card(cardOf(node, area, view), node.width, brush)),
     ),
-    ...ghosts.map((ghost) => group(area.x + ghost.x, area.y + ghost.y, card(ghost.data, CARD, brush))),
+    ...ghosts.map((ghost) =>
+      group(area.x + ghost.x, area.y + ghost.y, card(ghost.data, area.card.width, brush)),
+    ),
   ]);
   return `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="${left} ${top} ${width} ${height}" font-family="${xml(FONT)}">
 <rect x="${left}" y="${top}" width="${width}" height="${height}" fill="${brush.c.bg}"/>

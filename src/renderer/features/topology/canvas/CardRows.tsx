@@ -1,0 +1,130 @@
+import { CircleHelp, Globe, Lock } from 'lucide-react';
+import type { MouseEvent } from 'react';
+import { msg } from '../../../../shared/text/index.js';
+import { useSay } from '../../../i18n/index.js';
+import { useUi } from '../../../stores/ui.js';
+import { CrashButtons } from '../../../ui/CrashButtons.js';
+import { useAge } from '../../../ui/last-known.js';
+import { Dot } from '../../../ui/parts.js';
+import { type CardList, hasFoot, type Row, type RowReach } from './card-rows.js';
+import type { CardData } from './graph.js';
+import { EXPOSURES, exposureText, footText, rowText, stateText, toneOfState } from './row-text.js';
+import styles from './rows.module.css';
+import type { Crash } from './workloads.js';
+
+/** Keeps two quick clicks on a button from counting as a double click on the card. */
+const stop = (event: MouseEvent): void => event.stopPropagation();
+
+/** Lists what runs on a node. */
+export function CardRows({ data, list }: { readonly data: CardData; readonly list: CardList }) {
+  const say = useSay();
+  if (list.rows.length === 0 && !hasFoot(list)) return null;
+  return (
+    <div className={styles.list} data-testid={`node-rows-${data.name}`}>
+      {list.rows.length > 0 && (
+        <ul aria-label={say(msg`What runs on ${data.title}`)}>
+          {list.rows.map((row) => (
+            <CardRow key={`${row.isService}/${row.name}`} row={row} host={data.host} />
+          ))}
+        </ul>
+      )}
+      {hasFoot(list) && <Foot data={data} list={list} />}
+    </div>
+  );
+}
+
+function CardRow({ row, host }: { readonly row: Row; readonly host: string | undefined }) {
+  const say = useSay();
+  const { name, rest, replicas, affected, state, reach, crash } = row;
+  const tone = toneOfState(state);
+  const words = rowText(row, say);
+  return (
+    <li
+      className={styles.row}
+      data-tone={tone}
+      data-state={state}
+      data-reach={reach && EXPOSURES[reach.reach]}
+      data-testid={`row-${name}`}
+    >
+      <span className="visually-hidden">{words}</span>
+      <div className={styles.line} title={words} aria-hidden>
+        {tone === 'muted' ? <span className={styles.ring} /> : <Dot tone={tone} size={7} />}
+        <span className={styles.name}>
+          <strong>{name}</strong>
+          <span className="mono">{rest}</span>
+        </span>
+        {replicas > 1 && affected === replicas && <span className={styles.note}>×{replicas}</span>}
+        {state !== 'passing' && <span className={styles.state}>{stateText(row, say)}</span>}
+        {reach !== undefined && <Exposure reach={reach} />}
+      </div>
+      {crash !== undefined && host !== undefined && (
+        <CrashLine host={host} crash={crash} isNamed={replicas > 1} />
+      )}
+    </li>
+  );
+}
+
+const ICONS = { private: Lock, open: Globe, unknown: CircleHelp };
+
+function Exposure({ reach }: { readonly reach: RowReach }) {
+  const say = useSay();
+  const exposure = EXPOSURES[reach.reach];
+  const Icon = ICONS[exposure];
+  return (
+    <span className={styles.reach} data-exposure={exposure} data-reported={reach.isReported}>
+      <Icon size={12} /> {exposureText(reach, say)}
+    </span>
+  );
+}
+
+interface CrashLineProps {
+  readonly host: string;
+  readonly crash: Crash;
+  /** The row has replicas, so the line says which one the buttons act on. */
+  readonly isNamed: boolean;
+}
+
+function CrashLine({ host, crash, isNamed }: CrashLineProps) {
+  const say = useSay();
+  const age = useAge();
+  const { name, exitCode, endedAt } = crash;
+  const words = [
+    ...(isNamed ? [name] : []),
+    ...(exitCode === undefined ? [] : [say(msg`exit code ${exitCode}`)]),
+    ...(endedAt === undefined ? [] : [age(new Date(endedAt).toISOString())]),
+  ].join(' · ');
+  return (
+    <div className={`${styles.line} ${styles.crash}`}>
+      <span className="truncate" title={words}>
+        {words}
+      </span>
+      {/* biome-ignore lint/a11y/noStaticElementInteractions: it only keeps an event from the card */}
+      <div className={styles.buttons} onDoubleClick={stop}>
+        <CrashButtons host={host} container={crash} />
+      </div>
+    </div>
+  );
+}
+
+/** Says what the rows leave out, and opens the side panel, which has all of it. */
+function Foot({ data, list }: { readonly data: CardData; readonly list: CardList }) {
+  const say = useSay();
+  const [tone, text] = footText(list);
+  const open = (): void => {
+    useUi.getState().select([{ kind: 'node', ...data.ref }]);
+    useUi.setState({ inspectorOpen: true });
+  };
+  return (
+    <button
+      type="button"
+      className={`${styles.foot} nodrag nokey`}
+      data-tone={tone}
+      disabled={data.ghost}
+      onClick={open}
+      onDoubleClick={stop}
+      data-testid="more-rows"
+    >
+      {say(text)}
+    </button>
+  );
+}

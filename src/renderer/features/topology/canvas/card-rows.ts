@@ -1,0 +1,160 @@
+/** The rows of a card: which workloads it lists, in which order, and how high that makes it. Pure. */
+import { groupBy } from '../../../../shared/group-by.js';
+import type { LiveState } from '../../../../shared/live/index.js';
+import { serviceAddress } from '../../../../shared/live/service-address.js';
+import { oncePer } from '../../../../shared/memo.js';
+import type { PortReach, Reach } from '../../../../shared/probes/reach.js';
+import { LIST } from './layout.js';
+import { type Crash, isFailure, STATES, type Workload, type WorkloadState } from './workloads.js';
+
+const MAX_ROWS = 5;
+
+export interface RowReach {
+  readonly reach: Reach;
+  readonly admitted: readonly string[];
+  /** It is open to the internet, and no mute accepts that. */
+  readonly isReported: boolean;
+}
+
+/** A service, or a container without one, with its replicas on the node. */
+export interface Row {
+  readonly name: string;
+  readonly isService: boolean;
+  /** What follows the name: `.service.consul:8080`, or the ports of a container, `:6379`. */
+  readonly rest: string;
+  readonly replicas: number;
+  /** The worst state of its replicas, and the number of those that are in it. */
+  readonly state: WorkloadState;
+  readonly affected: number;
+  /** The widest of its ports; absent if it has none, or if they are not read. */
+  readonly reach: RowReach | undefined;
+  /** Its first crashed container. */
+  readonly crash: Crash | undefined;
+}
+
+export interface CardList {
+  readonly rows: readonly Row[];
+  /** The number of rows that do not fit, and the worst of their states. */
+  readonly more: { readonly count: number; readonly state: WorkloadState } | undefined;
+  /** The host's containers could not be read. */
+  readonly unread: boolean;
+}
+
+export interface ListContext {
+  readonly liveState: LiveState | null;
+  readonly datacenter: string;
+  readonly node: string;
+  readonly stale: boolean;
+  readonly unread: boolean;
+}
+
+/** Widest first. A port that is known to be open is worse than an unknown one. */
+const OPEN: readonly Reach[] = ['internet', 'network', 'firewall'];
+const REACHES: readonly Reach[] = [...OPEN, 'unknown', 'networks', 'addresses', 'cluster', 'host'];
+
+/** A host that could not be checked may let others through to a private port. */
+const certainReach = ({ reach = 'unknown', uncheckedHosts }: Partial<PortReach>): Reach =>
+  uncheckedHosts === undefined || OPEN.includes(reach) ? reach : 'unknown';
+
+function reachOf(replicas: readonly Workload[], context: ListContext): RowReach | undefined {
+  const { liveState, datacenter, node, unread } = context;
+  if (unread) return { reach: 'unknown', admitted: [], isReported: false };
+  const all = replicas.flatMap(({ reaches = [] }) => reaches);
+  if (all.length === 0) return undefined;
+  const found = all.map(certainReach);
+  // The containers were read before this replica started, or it has no container.
+  if (replicas.some(({ reaches, crash }) => reaches === undefined && crash === undefined))
+    found.push('unknown');
+  const reach = REACHES.find((one) => found.includes(one)) ?? 'unknown';
+  const isReported =
+    reach === 'internet' &&
+    (liveState?.problems ?? []).some(
+      (one) =>
+        one.code === 'service-public' &&
+        one.datacenter === datacenter &&
+        one.node === node &&
+        replicas.some(({ name, container }) => one.service === name || one.service === container),
+    );
+  return { reach, admitted: [...new Set(all.flatMap(({ admitted = [] }) => admitted))], isReported };
+}
+
+/** The name leads to the instances of all nodes, so its port is theirs too. */
+const addressesOf = oncePer((liveState: LiveState) => {
+  const services = new Map(liveState.services.map((one) => [`${one.datacenter}/${one.name}`, one]));
+  const addressOf = oncePer((service: LiveState['services'][number]) => serviceAddress(service, liveState));
+  return (datacenter: string, name: string): string | null =>
+    addressOf(services.get(`${datacenter}/${name}`) ?? { datacenter, name, instances: [] }).text;
+});
+
+function restOf(
+  replicas: readonly [Workload, ...Workload[]],
+  { liveState, datacenter }: ListContext,
+): string {
+  const [{ name, isService }] = replicas;
+  if (isService) return (liveState && addressesOf(liveState)(datacenter, name))?.slice(name.length) ?? '';
+  const [first, ...others] = new Set(replicas.flatMap(({ ports = [] }) => ports));
+  return first === undefined ? '' : `:${first}${others.length === 0 ? '' : ` +${others.length}`}`;
+}
+
+const worstOf = (all: readonly { readonly state: WorkloadState }[]): WorkloadState =>
+  STATES.find((state) => all.some((one) => one.state === state)) ?? 'unknown';
+
+/** Outdated data proves no health. A failure is still the last thing that is known. */
+const shownState = (state: WorkloadState, stale: boolean): WorkloadState =>
+  stale && !isFailure(state) ? 'unknown' : state;
+
+function rowOf(replicas: readonly [Workload, ...Workload[]], context: ListContext): Row {
+  const [{ name, isService, container }] = replicas;
+  const states = replicas.map(({ state }) => ({ state: shownState(state, context.stale) }));
+  const state = worstOf(states);
+  return {
+    name: !isService && replicas.length === 1 ? (container ?? name) : name,
+    isService,
+    rest: restOf(replicas, context),
+    replicas: replicas.length,
+    state,
+    affected: states.filter((one) => one.state === state).length,
+    reach: reachOf(replicas, context),
+    crash: replicas.find((one) => one.crash !== undefined && isFailure(one.state))?.crash,
+  };
+}
+
+/** Failures come first, then warnings, then open ports. Stopped containers come last. */
+function rankOf({ state, reach }: Row): number {
+  if (isFailure(state) || state === 'warning') return STATES.indexOf(state) - STATES.length;
+  if (state === 'stopped') return 2;
+  return reach !== undefined && OPEN.includes(reach.reach) ? 0 : 1;
+}
+
+const byName = new Intl.Collator('en', { numeric: true });
+
+/** A crash has a second line for its buttons. */
+export const linesOf = ({ crash }: Row): number => (crash === undefined ? 1 : 2);
+
+export function listOf(workloads: readonly Workload[], context: ListContext): CardList {
+  const all = [...groupBy(workloads, ({ name, isService }) => `${isService}/${name}`).values()]
+    .map((replicas) => rowOf(replicas, context))
+    .sort((a, b) => rankOf(a) - rankOf(b) || byName.compare(a.name, b.name));
+  let lines = 0;
+  const rows = all.slice(0, MAX_ROWS).filter((row) => {
+    lines += linesOf(row);
+    return lines <= LIST.lines;
+  });
+  const rest = all.slice(rows.length);
+  const isAllPassing = rest.every(({ state }) => state === 'passing');
+  const state = isAllPassing ? 'passing' : worstOf(rest.filter((row) => row.state !== 'passing'));
+  return {
+    rows,
+    more: rest.length === 0 ? undefined : { count: rest.length, state },
+    unread: context.unread,
+  };
+}
+
+export const hasFoot = ({ more, unread }: CardList): boolean => more !== undefined || unread;
+
+/** Returns the height of a card with this list. It never exceeds the room that the layout reserves. */
+export function heightOf(list: CardList): number {
+  const lines = list.rows.reduce((sum, row) => sum + linesOf(row), 0);
+  const body = lines * LIST.line + (hasFoot(list) ? LIST.foot : 0);
+  return LIST.head + (body === 0 ? 0 : body + LIST.padding);
+}

@@ -1,0 +1,78 @@
+/** The words and colors of a card's rows. Pure. */
+import { NO_CHECK } from '../../../../shared/live/index.js';
+import type { Reach } from '../../../../shared/probes/reach.js';
+import { reachText } from '../../../../shared/probes/reach-text.js';
+import { type Message, msg } from '../../../../shared/text/index.js';
+import type { Say } from '../../../i18n/index.js';
+import type { Tone } from '../../../ui/parts.js';
+import type { CardList, Row, RowReach } from './card-rows.js';
+import { isFailure, type WorkloadState } from './workloads.js';
+
+const STATE_WORDS: Readonly<Record<WorkloadState, readonly [Tone, Message]>> = {
+  crashed: ['bad', msg`Crashed`],
+  exited: ['bad', msg`Exited`],
+  critical: ['bad', msg`Critical`],
+  gone: ['bad', msg`Gone`],
+  unregistered: ['warn', msg`Not registered`],
+  warning: ['warn', msg`Warning`],
+  unknown: ['muted', msg`Unknown`],
+  muted: ['muted', msg`Muted`],
+  maintenance: ['muted', msg`In maintenance`],
+  redeploying: ['muted', msg`Redeploying`],
+  waiting: ['muted', msg`Waiting`],
+  planned: ['muted', msg`Not registered`],
+  none: ['muted', NO_CHECK],
+  running: ['muted', msg`Not in DNS`],
+  passing: ['good', msg`Passing`],
+  stopped: ['muted', msg`Stopped`],
+};
+
+export const toneOfState = (state: WorkloadState): Tone => STATE_WORDS[state][0];
+
+/** Returns a row's state, with its share if the replicas differ: `Crashed 1/12`. */
+export function stateText({ state, affected, replicas }: Row, say: Say): string {
+  const word = say(STATE_WORDS[state][1]);
+  return affected === replicas ? word : `${word} ${affected}/${replicas}`;
+}
+
+export type Exposure = 'private' | 'open' | 'unknown';
+
+export const EXPOSURES: Readonly<Record<Reach, Exposure>> = {
+  host: 'private',
+  cluster: 'private',
+  addresses: 'private',
+  networks: 'private',
+  firewall: 'open',
+  network: 'open',
+  internet: 'open',
+  unknown: 'unknown',
+};
+
+const EXPOSURE_WORDS = { private: msg`private`, open: msg`open{#port}`, unknown: msg`unknown` };
+
+/** Returns a reach in one word. The number counts the outside addresses and networks that are admitted: `private +1`. */
+export function exposureText({ reach, admitted }: RowReach, say: Say): string {
+  const word = say(EXPOSURE_WORDS[EXPOSURES[reach]]);
+  return EXPOSURES[reach] === 'private' && admitted.length > 0 ? `${word} +${admitted.length}` : word;
+}
+
+/** Returns all that a row says, for its tooltip and for screen readers. */
+export function rowText(row: Row, say: Say): string {
+  const { name, rest, replicas, reach } = row;
+  return [
+    name + rest,
+    ...(replicas > 1 ? [say(msg`${replicas} instances`)] : []),
+    stateText(row, say),
+    ...(reach === undefined ? [] : [say(reachText(reach.reach, reach.admitted))]),
+  ].join(', ');
+}
+
+/** Returns the last line of a list that is not complete. */
+export function footText({ more, unread }: CardList): readonly [Tone, Message] {
+  if (more === undefined) return ['muted', msg`The containers could not be read`];
+  const { count, state } = more;
+  if (isFailure(state)) return ['bad', msg`${count} more, with failures`];
+  if (unread) return ['muted', msg`${count} more; the containers could not be read`];
+  if (state === 'warning') return ['warn', msg`${count} more, with warnings`];
+  return ['accent', state === 'passing' ? msg`${count} more, all passing` : msg`${count} more`];
+}
