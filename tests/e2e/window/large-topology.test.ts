@@ -3,14 +3,17 @@
 import type { Page } from 'playwright';
 import { describe, expect } from 'vitest';
 import { PREFIX } from '../../../src/shared/ipc/prefix.js';
+import { problem } from '../../../src/shared/live/index.js';
+import { msg } from '../../../src/shared/text/index.js';
 import { documentOf } from '../../bench/lib/documents.mjs';
 import { healthy, liveStateOf } from '../../unit/live/fixture.js';
+import type { RunningApp } from '../app.js';
 import { appOn } from '../fixture.js';
 import type { CanvasPage } from '../pages/canvas.js';
 
 const it = appOn(() => ({ text: documentOf(1000) }));
 const SOON = { timeout: 20_000 };
-const [WHITE, RAISED, NOTHING] = ['255,255,255,255', '26,36,42,255', '0,0,0,0'];
+const [WHITE, RAISED, RED, NOTHING] = ['255,255,255,255', '26,36,42,255', '185,28,28,255', '0,0,0,0'];
 
 /** Returns the painted colour at a place of the window. */
 const colourAt = (page: Page, at: { x: number; y: number }): Promise<string> =>
@@ -44,6 +47,14 @@ async function drag(page: Page, from: { x: number; y: number }, to: typeof from)
   await page.mouse.move(from.x + 3, from.y);
   await page.mouse.move(to.x, to.y, { steps: 3 });
   await page.mouse.up();
+}
+
+async function sendState(app: RunningApp, state: object): Promise<void> {
+  await app.electron.evaluate(
+    ({ BrowserWindow }, { channel, json }) =>
+      BrowserWindow.getAllWindows()[0]?.webContents.send(channel, json),
+    { channel: `${PREFIX}live:state`, json: JSON.stringify(state) },
+  );
 }
 
 describe('a thousand nodes', () => {
@@ -155,17 +166,41 @@ describe('a thousand nodes', () => {
     await page.getByTestId('connect').first().click();
     const at = await found(page, canvas);
     const seen = liveStateOf(healthy());
-    for (const [status, colour] of Object.entries({ alive: '4,120,87,255', failed: '185,28,28,255' })) {
+    for (const [status, colour] of Object.entries({ alive: '4,120,87,255', failed: RED })) {
       const datacenters = seen.datacenters.map((dc) => ({
         ...dc,
         nodes: [{ ...dc.nodes.at(-1), name: 'client-502', status }],
       }));
-      await app.electron.evaluate(
-        ({ BrowserWindow }, { channel, json }) =>
-          BrowserWindow.getAllWindows()[0]?.webContents.send(channel, json),
-        { channel: `${PREFIX}live:state`, json: JSON.stringify({ ...seen, datacenters }) },
-      );
+      await sendState(app, { ...seen, datacenters });
       await expect.poll(() => colourAt(page, at(1.3, 0)), SOON).toBe(colour);
+    }
+  });
+
+  it('turn red on a crash, and open their card without moving', async ({ app, page, canvas }) => {
+    const seen = liveStateOf(healthy());
+    const place = { datacenter: 'dc1', node: 'client-502', host: 'host-502' };
+    const container = { id: 'a'.repeat(64), name: 'shop-mailer', exitCode: 1, services: ['mailer'] };
+    const instances = [{ node: place.node, id: 'web', address: '', port: 80, tags: [], checks: [] }];
+    await sendState(app, {
+      ...seen,
+      datacenters: seen.datacenters.map((dc) => ({
+        ...dc,
+        nodes: [{ ...dc.nodes.at(-1), name: place.node }],
+      })),
+      services: [{ datacenter: 'dc1', name: 'web', instances }],
+      problems: [{ ...problem('container-crashed', place, msg`crashed`), container }],
+    });
+    await page.getByTestId('services-in-dc1').waitFor({ state: 'attached' });
+    const at = await found(page, canvas);
+    await expect.poll(() => colourAt(page, at(1.3, 0)), SOON).toBe(RED);
+    await page.keyboard.press('Escape');
+    await page.mouse.click(at(2, 0).x, at(2, 0).y);
+    await canvas.row(place.node, 'web').waitFor();
+    expect(Math.abs((await canvas.centreOf(canvas.node(place.node))).y - at(2, 0).y)).toBeLessThan(1);
+    expect(await page.locator(':focus').getAttribute('aria-label')).toContain('mailer Exited');
+    for (const name of ['Logs of shop-mailer', 'Start shop-mailer']) {
+      await page.keyboard.press('Tab');
+      expect(await page.locator(':focus').getAttribute('aria-label')).toBe(name);
     }
   });
 

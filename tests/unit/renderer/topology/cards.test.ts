@@ -256,6 +256,6 @@ describe('with many clients', () => {
     const whole = { x: 0, y: 0, width: 9000, height: 9000 };
     expect(hostsInView(areas, whole)).toEqual(['host-node1', 'host-node2', 'host-node3']);
     expect(hostsInView(areas, { ...whole, height: 100 }, opened)).toEqual(['host-node1', 'host-node4']);
-    expect(hostsInView(areas, null, opened)).toEqual([]);
+    expect(hostsInView(areas, null)).toEqual([]);
   });
 });

@@ -123,15 +123,17 @@ function FullContent({ data }: { readonly data: CardData }) {
   );
 }
 
-/** Renders the full card of a compact one, on the side that has more space in the pane. */
+/** Renders the full card of a compact one, on the side that has more space in the pane. It stays readable at any zoom. */
 function OpenedCard({ data, x, y }: { readonly data: CardData } & Point) {
   const left = useStore(({ transform: [at, , zoom], width }) => at + x * zoom > width / 2);
   const above = useStore(({ transform: [, at, zoom], height }) => at + y * zoom > height / 2);
+  const scale = useStore(({ transform: [, , zoom] }) => Math.max(1, 1 / zoom));
+  const origin = `${left ? 'right' : 'left'} ${above ? 'bottom' : 'top'}`;
   const full = { ...data, compact: false };
   return (
     <div
       className={`${styles.card} ${styles.opened} nodrag`}
-      style={{ width: LIST_CARD.width, height: drawnHeight(full) }}
+      style={{ width: LIST_CARD.width, height: drawnHeight(full), scale, transformOrigin: origin }}
       data-selected
       data-left={left}
       data-above={above}

@@ -3,7 +3,7 @@ import { useMemo } from 'react';
 import { useDocument } from '../../../stores/document.js';
 import { type Listing, useContainersOf } from '../../../stores/host-containers.js';
 import type { Selected } from '../../../stores/ui.js';
-import type { PlacedArea } from './arrange.js';
+import type { PlacedArea, PlacedNode } from './arrange.js';
 import type { Opened } from './flow.js';
 import { type Box, overlaps } from './geometry.js';
 import { COMPACT, LIST_CARD } from './layout.js';
@@ -25,11 +25,12 @@ export function openedIn(areas: readonly PlacedArea[], selection: readonly Selec
  * @param near the visible part of the canvas; null when zoomed far out
  */
 export function hostsInView(areas: readonly PlacedArea[], near: Box | null, opened?: Opened): string[] {
-  if (near === null) return [];
   return areas.flatMap((area) => {
-    const local = { ...near, x: near.x - area.x, y: near.y - area.y };
+    const local = near && { ...near, x: near.x - area.x, y: near.y - area.y };
+    const isInView = (node: PlacedNode): boolean =>
+      node.height === LIST_CARD.height && local !== null && overlaps(node, local);
     return area.nodes
-      .filter((node) => node === opened?.node || (node.height === LIST_CARD.height && overlaps(node, local)))
+      .filter((node) => node === opened?.node || isInView(node))
       .flatMap(({ draft }) => draft.host ?? []);
   });
 }
