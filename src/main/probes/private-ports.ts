@@ -26,12 +26,15 @@ const entryOf = (port: string): string => port.replace(/^(\d+):\1$/, '$1').repla
 
 const isNamed = (name: string): boolean => name !== 'lo' && !/[*+]$/.test(name);
 
-/** Returns the parts that the rules of earlier releases lack. @param opening matches a source and its port */
+/**
+ * Returns the parts that the rules of earlier releases lack.
+ * @param opening matches a source and its port
+ */
 function additions(
   lines: readonly string[],
   opening: RegExp,
-  guardsGateway: boolean,
-): Pick<RulesInForce, 'openings' | 'guardsGateway'> {
+  guardedTargets: readonly string[],
+): Pick<RulesInForce, 'openings' | 'guardedTargets'> {
   const pairs = lines.flatMap((line) => {
     const [, source, port] = opening.exec(line) ?? [];
     return source === undefined || port === undefined ? [] : { source, port: entryOf(port) };
@@ -40,7 +43,7 @@ function additions(
     port,
     from: [...new Set(own.map(({ source }) => withoutHostPrefix(source)))],
   }));
-  return { ...(openings.length > 0 && { openings }), ...(guardsGateway && { guardsGateway }) };
+  return { ...(openings.length > 0 && { openings }), ...(guardedTargets.length > 0 && { guardedTargets }) };
 }
 
 /** Returns the rules of one table; none if they lack the rule that drops. */
@@ -56,7 +59,7 @@ function ofNft(lines: readonly string[]): RulesInForce[] {
       ...additions(
         lines,
         / saddr (\S+) tcp dport ([\d-]+) accept/,
-        lines.some((line) => / daddr \S+ jump relay /.test(line)),
+        matches(lines, / daddr (\S+) jump relay /),
       ),
     },
   ];
@@ -82,7 +85,7 @@ function ofIptables(lines: readonly string[], ofIpv6: readonly string[] | undefi
       ...additions(
         families.flat(),
         /^-A \S+_p -s (\S+) -p tcp .*--dport ([\d:]+) /,
-        seesRouted && families.flat().some((line) => / -j \S+_r$/.test(line)),
+        seesRouted ? matches(families.flat(), / -d (\S+) .*-j \S+_r$/).map(withoutHostPrefix) : [],
       ),
     },
   ];

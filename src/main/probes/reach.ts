@@ -105,9 +105,13 @@ export async function readExposure(
       (some) => reachOf(some, host, NO_MEMBERS)?.reach === 'unknown',
     );
   const filtering = needsFirewall ? visibleIn(await readFiltering(connection, run)) : undefined;
+  const bridges = namedBridges(networks);
+  const bridgeAddresses = interfaces.flatMap((one) =>
+    isGuestInterface(one.interface) || bridges.includes(one.interface) ? one.address : [],
+  );
   return {
     host: { ...host, hasFirewall: filtering?.firewall.active },
-    member: { addresses, rules, masquerades: parseMasquerade(all, namedBridges(networks), addresses) },
+    member: { addresses, bridgeAddresses, rules, masquerades: parseMasquerade(all, bridges, addresses) },
     services: entrances,
     ports,
   };

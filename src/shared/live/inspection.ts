@@ -160,7 +160,7 @@ export const privatePorts = list(
     bridges: names,
     closesRoutes: flag,
     openings: list(z.object({ port: name, from: names }), 10_000).exactOptional(),
-    guardsGateway: flag.exactOptional(),
+    guardedTargets: names.exactOptional(),
   }),
   100,
 );

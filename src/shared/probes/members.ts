@@ -2,12 +2,14 @@
 
 import { wanAddress } from '../topology/create.js';
 import type { Host } from '../topology/types.js';
-import { canonicalAddress, ipFamily } from '../values/index.js';
+import { canonicalAddress, insideOf, ipFamily } from '../values/index.js';
 import type { Gateway, Members, RulesInForce } from './reach.js';
 
 export interface MemberFacts {
   /** Those of its own interfaces. */
   readonly addresses: readonly string[];
+  /** Those of them that are on its containers' bridges, to which no other member has a route. */
+  readonly bridgeAddresses: readonly string[];
   /** The IP versions in which it masquerades for other machines; undefined: unknown. */
   readonly masquerades: readonly (4 | 6)[] | undefined;
   readonly rules: readonly RulesInForce[] | undefined;
@@ -28,15 +30,32 @@ export function membersAmong(
     ),
   }));
   const addresses = new Set(all.flatMap((one) => one.addresses));
-  const gateways = all.flatMap(({ host, addresses: own, masquerades = [], rules = [] }): Gateway[] => {
+  const gateways = all.flatMap(({ host, addresses: own, masquerades = [], rules = [] }) => {
     const given = own.filter((address) => masquerades.some((family) => family === ipFamily(address)));
-    const guarded = rules.flatMap(({ ports, guardsGateway }) => (guardsGateway ? ports : []));
-    return given.length === 0 ? [] : [{ host, addresses: given, guarded }];
+    return given.length === 0 ? [] : [{ host, addresses: given, rules }];
   });
+  /** A plan lists the same ones in a gateway's rules. */
+  const addressesOf = (name: string): string[] => {
+    const { host, facts } = hosts.find((one) => one.host.name === name) ?? {};
+    const own = facts?.addresses.filter((one) => !facts.bridgeAddresses.includes(one)) ?? [];
+    return [...new Set([host?.advertise ?? [], own].flat().map(canonicalAddress))];
+  };
+  const gatewaysTo = (name: string): Gateway[] =>
+    gateways
+      .filter(({ host }) => host !== name)
+      .map(({ rules, ...gateway }) => ({
+        ...gateway,
+        targets: addressesOf(name).map((address) => ({
+          address,
+          guarded: rules.flatMap(({ ports, guardedTargets = [] }) =>
+            insideOf(guardedTargets)(address) ? ports : [],
+          ),
+        })),
+      }));
   const unchecked = all.flatMap(({ host, masquerades }) => (masquerades === undefined ? host : []));
   return (name) => ({
     addresses,
-    gateways: gateways.filter(({ host }) => host !== name),
+    gateways: gatewaysTo(name),
     unchecked: unchecked.filter((host) => host !== name),
   });
 }

@@ -8,11 +8,13 @@ import {
   canonicalAddress,
   coversPort,
   insideOf,
+  ipFamily,
   isIpAddress,
   isLoopback,
   isPrivateAddress,
   isUnspecified,
   overlapsPorts,
+  sameAddress,
   subtractPorts,
 } from '../values/index.js';
 
@@ -27,8 +29,8 @@ export interface RulesInForce {
   readonly closesRoutes: boolean;
   /** Who else may connect to some of the ports; absent if nobody may. */
   readonly openings?: readonly Opening[];
-  /** They also stop what the host routes to the private ports of other members. Absent in the rules of earlier releases. */
-  readonly guardsGateway?: boolean;
+  /** The addresses and networks to whose private ports the host routes nothing for others. Absent in the rules of earlier releases. */
+  readonly guardedTargets?: readonly string[];
 }
 
 /**
@@ -52,13 +54,13 @@ export interface Entrance {
   readonly direct?: readonly { readonly network: string; readonly address: string }[];
 }
 
-/** A member that gives its own address to the packets of other machines. */
+/** A member that gives its own address to the packets of other machines, as it affects one other host. */
 export interface Gateway {
   readonly host: string;
   /** The addresses that it may give them. */
   readonly addresses: readonly string[];
-  /** The ports of other members to which it passes nothing on. */
-  readonly guarded: readonly string[];
+  /** The other host's addresses, each with the ports to which the gateway passes nothing on there. */
+  readonly targets: readonly { readonly address: string; readonly guarded: readonly string[] }[];
 }
 
 /** What the other hosts of a cluster contribute to the reach of one host's ports. */
@@ -114,16 +116,21 @@ function openReach({ address, bridges }: Entrance, host: HostExposure): Reach {
   return (isEverywhere ? host.hasPublicAddress : !isPrivateAddress(address)) ? 'internet' : 'network';
 }
 
+/** Returns whether other machines reach an entrance through a gateway, at any address of the entrance's host. */
+function leadsTo(entrance: Entrance, { admitted }: RulesInForce, { addresses, targets }: Gateway): boolean {
+  const families = new Set(addresses.filter(insideOf(admitted)).map(ipFamily));
+  const bound = targets.filter(({ address }) => sameAddress(address, entrance.address));
+  return (bound.length > 0 ? bound : targets).some(
+    ({ address, guarded }) => families.has(ipFamily(address)) && !coversAll(guarded, entrance),
+  );
+}
+
 function privateReach(entrance: Entrance, rules: RulesInForce, members: Members): PortReach {
   const opened = (rules.openings ?? []).flatMap(({ port, from }) =>
     overlapsPorts(port, portsOf(entrance)) ? from : [],
   );
   const outsiders = rules.admitted.filter((one) => !members.addresses.has(canonicalAddress(one)));
-  const gateways = members.gateways
-    .filter(
-      ({ addresses, guarded }) => !coversAll(guarded, entrance) && addresses.some(insideOf(rules.admitted)),
-    )
-    .map(({ host }) => host);
+  const gateways = members.gateways.filter((one) => leadsTo(entrance, rules, one)).map(({ host }) => host);
   const found = { openPorts: [], admitted: [...opened, ...outsiders], gateways };
   if (gateways.length > 0 || entrance.bridges?.some((bridge) => !guards(rules, bridge)))
     return { ...found, reach: 'network' };

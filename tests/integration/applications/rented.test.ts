@@ -144,6 +144,9 @@ async function expectGuardedGateway(): Promise<void> {
   );
   await routes('add');
   try {
+    // The host was no gateway at the last apply, so its rules lack the further address.
+    expect(await stranger.reaches([tcp(floating, CACHE_PORT)])).toHaveLength(1);
+    expect(await reachOfCache()).toEqual(['network']);
     await onRented(CALLER, `systemctl stop ${unit}; sh ${script} --remove`);
     expect(await stranger.reaches(targets)).toEqual(targets);
     expect(await reachOfCache()).toEqual(['network']);

@@ -127,7 +127,7 @@ describe('status', () => {
   ];
   const exposure = {
     host: { hasPublicAddress: true, rules, hasFirewall: undefined },
-    member: { addresses: [], masquerades: undefined, rules },
+    member: { addresses: [], bridgeAddresses: [], masquerades: undefined, rules },
     services: [entrancesAt(80, published, [])],
     ports: new Map(containers.map(({ Id }, index) => [Id, published[index]])),
   };

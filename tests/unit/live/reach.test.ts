@@ -87,7 +87,12 @@ it('offers to close only fixed ports', () => {
 describe('the other members', () => {
   const rules = { ...RULES, admitted: ['192.0.2.1', '192.0.2.2', '10.0.0.2'] };
   const hostAt = (name: string, address: string) => ({ name, address, advertise: address }) as Host;
-  const plain: MemberFacts = { addresses: ['10.0.0.2'], masquerades: [], rules: [rules] };
+  const plain: MemberFacts = {
+    addresses: ['10.0.0.2'],
+    bridgeAddresses: [],
+    masquerades: [],
+    rules: [rules],
+  };
   const reachOn = (name: string, facts: MemberFacts | undefined, admitted = rules.admitted) => {
     const membersOf = membersAmong([
       { host: hostAt('home', '192.0.2.1'), facts: { ...plain, addresses: [] } },
@@ -95,7 +100,7 @@ describe('the other members', () => {
     ]);
     return reachOf([published(6379)], { ...RENTED, rules: [{ ...rules, admitted }] }, membersOf(name));
   };
-  const guarding = { ...rules, guardsGateway: true };
+  const guarding = { ...rules, guardedTargets: rules.admitted };
 
   // biome-ignore format: one case per line
   it.each<[string, Partial<MemberFacts>, Reach]>([
@@ -108,6 +113,25 @@ describe('the other members', () => {
     ['masquerades to an address that is not admitted', { masquerades: [6], addresses: ['10.0.0.2', 'fd00::2'] }, 'cluster'],
   ])('decide the reach if one %s', (_, facts, expected) => {
     expect(reachOn('home', { ...plain, ...facts })?.reach).toBe(expected);
+  });
+
+  // biome-ignore format: one case per line
+  it.each<[string, Partial<MemberFacts>, string[], string, Reach]>([
+    ['the gateway does not guard', {}, [], '0.0.0.0', 'network'],
+    ['the gateway guards', {}, ['198.51.100.1'], '0.0.0.0', 'cluster'],
+    ['lies in a guarded network', {}, ['198.51.100.0/24'], '0.0.0.0', 'cluster'],
+    ['is on a bridge of its containers', { bridgeAddresses: ['198.51.100.1'] }, [], '0.0.0.0', 'cluster'],
+    ['has the other IP version', { addresses: ['2001:db8::1'] }, [], '::', 'cluster'],
+    ['the port is not published on', {}, [], '192.0.2.1', 'cluster'],
+    ['the port is published on', {}, [], '198.51.100.1', 'network'],
+  ])('decide the reach at a further address that %s', (_, own, alsoAt, bound, expected) => {
+    const guard = { ...rules, guardedTargets: [...rules.admitted, ...alsoAt] };
+    const membersOf = membersAmong([
+      { host: hostAt('home', '192.0.2.1'), facts: { ...plain, addresses: ['198.51.100.1'], ...own } },
+      { host: hostAt('other', '192.0.2.2'), facts: { ...plain, masquerades: [4], rules: [guard] } },
+    ]);
+    const found = reachOf([published(6379, bound)], { ...RENTED, rules: [rules] }, membersOf('home'));
+    expect(found?.reach).toBe(expected);
   });
 
   it('are named as gateways, except for their own ports', () => {

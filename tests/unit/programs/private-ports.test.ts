@@ -151,7 +151,7 @@ it.each<[string, Stubs]>([
   ['iptables', NO_NFT],
 ])('reads from the rules of %s that an opening admits nobody to other ports', async (filter, stubs) => {
   const { install, run, lines } = hostWith('dash', stubs);
-  install({ ...RULES, ports: ['6379', '6000-6099'], openings: OPENINGS });
+  install({ ...RULES, ports: ['6379', '6000-6099'], openings: OPENINGS, alsoAt: ['198.51.100.7'] });
   await run();
   const listed: [string, string[]][] =
     filter === 'nft'
@@ -165,7 +165,7 @@ it.each<[string, Stubs]>([
       ports: ['8300-8302', '6379', '6000-6099'],
       admitted: RULES.admitted,
       openings: OPENINGS,
-      guardsGateway: true,
+      guardedTargets: expect.arrayContaining([...RULES.admitted, '198.51.100.7']),
     },
   ]);
 });
