@@ -19,8 +19,6 @@ import { network } from './settings-networks.js';
 import { show } from './text.js';
 import { refuse } from './text-shape.js';
 
-export { CONSUL_ENTRY };
-
 /** What `init` and the window write. */
 export const NEW_PRIVATE_PORTS = [CONSUL_ENTRY];
 
@@ -52,6 +50,10 @@ export const entryText = (entry: PrivateEntry): string =>
   typeof entry === 'string'
     ? entry
     : `{ port: ${entry.port}, from: [${entry.from.map((one) => (one.includes(':') ? `"${one}"` : one)).join(', ')}] }`;
+
+/** Returns each source of these openings with its port, such as `192.0.2.50 (5432)`. */
+export const sourcesWithPorts = (openings: readonly Opening[]): string[] =>
+  openings.flatMap(({ port, from }) => from.map((one) => `${one} (${port})`));
 
 /** RPC and gossip, the HTTP and gRPC APIs, and DNS. */
 const CONSUL_PORTS = ['8300-8302', '8500-8503', '8600'];

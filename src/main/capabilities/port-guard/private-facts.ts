@@ -4,9 +4,11 @@ import type Docker from 'dockerode';
 import { PRIVATE_LISTS, RULES_VERSION } from '../../../shared/capabilities/port-guard/desired/guard.js';
 import { cleanField } from '../../../shared/clean.js';
 import { groupBy } from '../../../shared/group-by.js';
+import { oncePer } from '../../../shared/memo.js';
 import type { PrivatePortFacts, Published } from '../../../shared/plan/capability-data/port-guard.js';
 import { GATEWAY_BRIDGE } from '../../../shared/shell/bridge-rules.js';
 import { allNodes, wanAddress } from '../../../shared/topology/create.js';
+import type { Topology } from '../../../shared/topology/types.js';
 import { defined } from '../../../shared/values/defined.js';
 import {
   canonicalAddress,
@@ -105,10 +107,14 @@ function stateOf(
     : 'missing';
 }
 
+const advertisedIn = oncePer(
+  (topology: Topology) => new Set(allNodes(topology).map(({ host }) => canonicalAddress(host.advertise))),
+);
+
 /** Returns the addresses that Docker gives to packets for the other members, apart from those that the host's own packets have. */
 function containerSourcesOf({ topology, output }: InspectedHost): string[] {
   const routes = output.get('route') ?? [];
-  const members = new Set(allNodes(topology).map(({ host }) => canonicalAddress(host.advertise)));
+  const members = advertisedIn(topology);
   const sourceOn = containerSourceOn(output);
   const found = routes.flatMap((route) =>
     [...parseSources([route])].flatMap(([towards, own]) => {

@@ -7,14 +7,10 @@ import { groupBy } from '../../../group-by.js';
 import { oncePer } from '../../../memo.js';
 import { allNodes, wanAddress } from '../../../topology/create.js';
 import { portOf } from '../../../topology/listen.js';
-import {
-  CONSUL_ENTRY,
-  type Opening,
-  type PrivateEntry,
-  portOfEntry,
-} from '../../../topology/private-ports.js';
+import { type Opening, type PrivateEntry, portOfEntry } from '../../../topology/private-ports.js';
 import type { Topology } from '../../../topology/types.js';
 import {
+  CONSUL_ENTRY,
   canonicalAddress,
   coversPort,
   insideOf,

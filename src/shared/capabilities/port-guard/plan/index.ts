@@ -1,7 +1,7 @@
 /** The container API and the private ports in planning. */
 
-import { CONSUL_ENTRY } from '../../../topology/private-ports.js';
 import type { Topology } from '../../../topology/types.js';
+import { CONSUL_ENTRY } from '../../../values/index.js';
 import type { PlanPart } from '../../contract/plan.js';
 import { containerApiIssues } from './api-issues.js';
 import { admitAddresses, removeGuard } from './leaving.js';

@@ -5,7 +5,7 @@ import { oncePer } from '../../../memo.js';
 import type { Facts, ReachableFacts } from '../../../plan/facts.js';
 import type { PlanIssue } from '../../../plan/types.js';
 import { firstOf, joinReasons, type Message, msg, offering } from '../../../text/index.js';
-import { entryText, type Opening } from '../../../topology/private-ports.js';
+import { entryText, type Opening, sourcesWithPorts } from '../../../topology/private-ports.js';
 import { insideOf, subtractPorts } from '../../../values/index.js';
 import type { PlannedHost } from '../../contract/plan.js';
 import { SHOWN, usersOf } from './port-users.js';
@@ -61,7 +61,7 @@ function added(facts: ReachableFacts, rules: PrivateRules): Finding | undefined 
   return {
     severity: 'confirm',
     code: 'private-from',
-    message: msg`Outside the cluster, only these machines are admitted: ${joinReasons(openings.map((one) => openingText(facts, one)))}`,
+    message: msg`These machines outside the cluster gain access: ${joinReasons(openings.map((one) => openingText(facts, one)))}`,
     hint: msg`The rules trust the source address, and do not encrypt the traffic. For a program on the host’s network, the host’s firewall must open the port too.`,
   };
 }
@@ -72,9 +72,7 @@ function removed(facts: ReachableFacts, rules: PrivateRules): Finding | undefine
   const had = (installedOn(facts)?.openings ?? []).flatMap(({ port, from }) =>
     subtractPorts([port], open).map((kept) => ({ port: kept, from })),
   );
-  const sources = beyond(had, rules.openings).flatMap(({ port, from }) =>
-    from.map((one) => `${one} (${port})`),
-  );
+  const sources = sourcesWithPorts(beyond(had, rules.openings));
   if (sources.length === 0) return undefined;
   return {
     severity: 'warning',

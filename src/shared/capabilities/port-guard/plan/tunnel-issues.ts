@@ -5,8 +5,8 @@ import type { Tunnel } from '../../../plan/capability-data/port-guard.js';
 import type { Facts, ReachableFacts } from '../../../plan/facts.js';
 import type { PlanIssue } from '../../../plan/types.js';
 import { type Message, msg, offering } from '../../../text/index.js';
-import { CONSUL_ENTRY, entryText, type PrivateEntry } from '../../../topology/private-ports.js';
-import { coversPort, insideOf, sameAddress, subtractPorts } from '../../../values/index.js';
+import { entryText, type PrivateEntry } from '../../../topology/private-ports.js';
+import { CONSUL_ENTRY, coversPort, insideOf, sameAddress, subtractPorts } from '../../../values/index.js';
 import type { PlannedHost } from '../../contract/plan.js';
 import { installedOn } from './private-rules.js';
 
