@@ -57,4 +57,4 @@ export function loadLines({ load }: DoctorResult, style: Style, _verbose: boolea
 }
 
 /** `npm run bench -- --only load` measures the cost. It is a few percent, and highest on a host whose cores are all busy. */
-export const LISTENING_NOTICE = msg`After its other readings, Raftyard listens to the agents’ debug logs for ten seconds. Meanwhile, a busy agent needs up to 20% more CPU time for each request.`;
+export const LISTENING_NOTICE = msg`After its other readings, Raftyard listens to the agents’ debug logs for ten seconds. Meanwhile, a busy agent needs about 3% more CPU time for each request, or up to 20% if all cores of its host are busy.`;
