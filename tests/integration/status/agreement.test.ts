@@ -15,11 +15,16 @@ let leader: PlainConsul;
 let follower: PlainConsul;
 let other: PlainConsul;
 let proxy: Listening;
-let mode: 'plain' | 'merged' | 'merged without UI' = 'plain';
+let mode: 'plain' | 'without UI' | 'merged' | 'merged without UI' = 'plain';
 
 function register(consul: PlainConsul, Service: string, ID: string, Status?: string): Promise<string> {
   const Check = Status && { CheckID: ID, Name: 'answers', ServiceID: ID, Status };
-  const body = { Node: 'external', Address: '192.0.2.1', Service: { ID, Service, Port: 80 }, Check };
+  const body = {
+    Node: 'external',
+    Address: '192.0.2.1',
+    Service: { ID, Service, Port: 80, Tags: ['a', 'b', 'c'] },
+    Check,
+  };
   return consul.http('PUT', 'catalog/register', JSON.stringify(body));
 }
 
@@ -30,10 +35,14 @@ beforeAll(async () => {
   follower = await plainConsul({ join: leader });
   const server = createServer((request, response) => {
     const { url = '' } = request;
-    if (mode === 'merged without UI' && url.startsWith('/v1/internal/ui/'))
+    if (mode.endsWith('without UI') && url.startsWith('/v1/internal/ui/'))
       response.writeHead(403).end('<html>');
     else
-      relay(request, response, (mode !== 'plain' && STALE_CATALOG.test(url) ? other : follower).ports.http);
+      relay(
+        request,
+        response,
+        (mode.startsWith('merged') && STALE_CATALOG.test(url) ? other : follower).ports.http,
+      );
   });
   proxy = await listen(server);
   await Promise.all([
@@ -61,6 +70,14 @@ it.each([
   mode = kind;
   const { problems } = await status();
   expect(problems).toMatchObject([{ code: 'servers-disagree', message: expect.stringMatching(message) }]);
+});
+
+it('accepts outlines that differ only in the order of tags, which Consul chooses at random', async () => {
+  mode = 'without UI';
+  for (let round = 0; round < 3; round++) {
+    const { problems, notes } = await status();
+    expect([...problems, ...notes.filter(({ code }) => code === 'unchecked')]).toEqual([]);
+  }
 });
 
 it('raises nothing during ten changes a second, and a restore', async () => {

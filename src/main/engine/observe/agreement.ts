@@ -4,7 +4,14 @@ import { leaderIn, mergedRaft } from '../../../shared/live/merge.js';
 import { lacks } from '../../../shared/live/sight.js';
 import type { CatalogComparison } from '../../../shared/live/survey.js';
 import { complete, gapOf, type Reading, unavailable, visibleIn } from '../../../shared/reading.js';
-import type { CatalogCopy, Consistency } from '../../consul/catalog-copy.js';
+import {
+  type CatalogCopy,
+  type CatalogEntries,
+  type Consistency,
+  entriesOf,
+  isSameCopy,
+} from '../../consul/catalog-copy.js';
+import { attempt } from '../../consul/reading.js';
 import { pause } from '../../lib/wait.js';
 import { readAutopilotReport } from '../../probes/raft.js';
 import { FORWARDED, responding } from './datacenter.js';
@@ -17,19 +24,26 @@ const WHOLE_UP_TO = 200;
 const AGAIN = { withinMs: 5000, firstMs: 25, longestMs: 500 };
 const MAX_NAMES = 100;
 
-type Differences = ReadonlyMap<string, { readonly name: string; readonly own: string | undefined }>;
+interface Difference {
+  readonly name: string;
+  readonly own: string | undefined;
+}
+
+type Differences = ReadonlyMap<string, Difference>;
 
 /**
  * Returns the entries in which a server's copy differs from the leader's.
  * @param before keeps only those that differed then too, and that the server has not changed since: it is receiving the others
  */
-export function differences(own: CatalogCopy, leader: CatalogCopy, before?: Differences): Differences {
-  const all =
-    before ??
-    new Map([...own, ...leader].map(([key, { name }]) => [key, { name, own: own.get(key)?.state }]));
-  return new Map(
-    [...all].filter(([key, one]) => own.get(key)?.state === one.own && leader.get(key)?.state !== one.own),
-  );
+export function differences(own: CatalogEntries, leader: CatalogEntries, before?: Differences): Differences {
+  const found = new Map<string, Difference>();
+  for (const entries of before ? [before] : [own, leader])
+    entries.forEach(({ name }, key) => {
+      const state = own.get(key)?.state;
+      const isKept = before === undefined || before.get(key)?.own === state;
+      if (isKept && state !== leader.get(key)?.state) found.set(key, { name, own: state });
+    });
+  return found;
 }
 
 async function readCopy(
@@ -49,7 +63,7 @@ async function readCopy(
     consistency === 'stale' &&
     gapOf(read)?.answer === 'unknown-token' &&
     observer.evidence.datacenters.length === 1;
-  return lacksToken ? complete(new Map()) : read;
+  return lacksToken ? complete([]) : read;
 }
 
 /** Returns the length of each server's log, as autopilot saw it at most two seconds ago; none if the token may not read that. */
@@ -98,8 +112,11 @@ async function compare(
     ]);
     if (own.state === 'unavailable') return unavailable(own.gap);
     if (leader.state === 'unavailable') return unavailable(leader.gap);
+    if (isSameCopy(visibleIn(own), visibleIn(leader))) return complete({ names: [] });
+    const parsed = await attempt(Promise.all([entriesOf(visibleIn(own)), entriesOf(visibleIn(leader))]));
+    if (parsed.state === 'unavailable') return unavailable(parsed.gap);
     // ACLs filter both copies alike.
-    differing = differences(visibleIn(own), visibleIn(leader), differing);
+    differing = differences(...visibleIn(parsed), differing);
     if (differing.size === 0) return complete({ names: [] });
     if (isLast) {
       const names = [...new Set([...differing.values()].map(({ name }) => name))].sort();
@@ -127,14 +144,14 @@ export async function compareServers(round: Round, datacenter: string): Promise<
   const differingAt = async (server: Source): Promise<CatalogComparison['differing']> => {
     // Other rules report a server without the common leader.
     if (leader === undefined || !isAgreed || !led.some(({ node }) => node === server.node)) return PENDING;
-    const attempt = (isWhole: boolean) => {
+    const compareCopies = (isWhole: boolean) => {
       const ofLeader = copies.get(isWhole) ?? readCopy(round, leader, 'consistent', isWhole);
       copies.set(isWhole, ofLeader);
       return compare(round, { server, name: nameOf(server), leader }, isWhole, ofLeader);
     };
-    const first = await attempt(isSmall);
+    const first = await compareCopies(isSmall);
     // A proxy, or the agent's own settings, may keep the request of the UI from Consul.
-    return isSmall && gapOf(first)?.code === 'consul-api' ? await attempt(false) : first;
+    return isSmall && gapOf(first)?.code === 'consul-api' ? await compareCopies(false) : first;
   };
   return await Promise.all(
     observer
