@@ -15,6 +15,8 @@ import { jsonParts, toJson } from '../../shared/json.js';
 import type { NewClusterQuestion } from '../../shared/live/identity.js';
 import type { IssueCode } from '../../shared/plan/issue-codes.js';
 import { repeatedIssue } from '../../shared/plan/issue-text.js';
+import { quote } from '../../shared/shell/quote.js';
+import { withMuteFile } from '../../shared/text/actions.js';
 import { hostsIn, type Language, type Message, msg, plural, type Text } from '../../shared/text/index.js';
 import type { SshClientName, Topology } from '../../shared/topology/types.js';
 import type { ConnectorPrompts, Consent, HostKeyQuestion } from '../host/types.js';
@@ -85,8 +87,8 @@ export class App {
     const dumb = io.env['TERM'] === 'dumb';
     this.json = options.json === true;
     this.dryRun = options.dryRun === true;
-    this.style = styleFor(io.stdout, io.env, language, wanted, this.#fitted);
-    this.errStyle = styleFor(io.stderr, io.env, language, wanted, this.#fitted);
+    this.style = styleFor(io.stdout, io.env, language, wanted, this.#readyToCopy);
+    this.errStyle = styleFor(io.stderr, io.env, language, wanted, this.#readyToCopy);
     this.out = new Screen(io.stdout, false, this.style);
     this.err = new Screen(io.stderr, io.stderr.isTTY && !dumb, this.errStyle);
   }
@@ -106,6 +108,13 @@ export class App {
 
   /** Returns output with only the hints that the command's cluster can follow. */
   readonly #fitted = <T>(value: T): T => withRunnableHints(value, this.#offers);
+
+  /** Like `#fitted`, for text. If the command has read one document, the offers to mute name it. */
+  readonly #readyToCopy = <T>(value: T): T => {
+    const [file, ...others] = this.documents.values();
+    const fitted = this.#fitted(value);
+    return file === undefined || others.length > 0 ? fitted : withMuteFile(fitted, quote(file));
+  };
 
   interrupt(): void {
     this.#abort.abort(new RaftyardError('cancelled', msg`cancelled`));

@@ -1,5 +1,14 @@
 /** Actions that a hint suggests. The command line prints each as a command; the window shows a button instead. */
-import { copyOf, isList, isMessage, type Message, type MessageValue, msg, type Text } from './message.js';
+import {
+  copyOf,
+  isList,
+  isMessage,
+  type Message,
+  type MessageValue,
+  mapMessages,
+  msg,
+  type Text,
+} from './message.js';
 
 /** The command or option of each action. `*` stands for its argument. */
 const COMMANDS = {
@@ -105,6 +114,25 @@ export function forUnmanaged(message: Message): Message {
   const fit = (value: MessageValue): MessageValue =>
     isList(value) ? value.map(fit) : isMessage(value) ? forUnmanaged(value) : value;
   return copyOf(message, { values: message.values.map(fit) });
+}
+
+/**
+ * Returns any data with the document in each command that edits its mutes. The hints of other commands may be about another document.
+ * @param file quoted for a shell
+ */
+export function withMuteFile<T>(data: T, file: string): T {
+  const fill = (value: MessageValue): MessageValue => {
+    if (isList(value)) return value.map(fill);
+    if (!isMessage(value)) return value;
+    if (!isAction(value) || value.action !== 'mute') return copyOf(value, { values: value.values.map(fill) });
+    const words = value.words ?? commandOf('mute').split(' ');
+    return suggestCommand(
+      'mute',
+      words.map((word) => (word === 'FILE' ? file : word)).join(' '),
+      value.words,
+    );
+  };
+  return mapMessages(data, fill) as T;
 }
 
 /** Returns the suggestions in a text, in order. */

@@ -115,11 +115,12 @@ export type Rendered<T> = T extends Message
 
 /** Returns the value with every message in it rendered as text. */
 export const renderMessages = <T>(value: T, catalogue?: Catalogue): Rendered<T> =>
-  deep(value, catalogue) as Rendered<T>;
+  mapMessages(value, (message) => render(message, catalogue)) as Rendered<T>;
 
-function deep(value: unknown, catalogue: Catalogue | undefined): unknown {
-  if (isMessage(value)) return render(value, catalogue);
-  if (Array.isArray(value)) return value.map((entry) => deep(entry, catalogue));
+/** Returns a copy of any data in which each message is converted. */
+export function mapMessages(value: unknown, convert: (message: Message) => unknown): unknown {
+  if (isMessage(value)) return convert(value);
+  if (Array.isArray(value)) return value.map((entry) => mapMessages(entry, convert));
   if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, entry]) => [key, deep(entry, catalogue)]));
+  return Object.fromEntries(Object.entries(value).map(([key, entry]) => [key, mapMessages(entry, convert)]));
 }

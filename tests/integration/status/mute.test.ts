@@ -110,7 +110,7 @@ it('fails with one line after a recovery, until the entry is pruned', async () =
     const { code, stdout } = await cli([command, file]);
     expect([code, ...stdout.split('\n').filter((line) => /minecraft|mq0|raftyard mute/.test(line))]).toEqual([
       1,
-      expect.stringMatching(/good news.*raftyard mute .* --prune/),
+      expect.stringMatching(new RegExp(`good news.*raftyard mute ${file} --prune`)),
     ]);
   }
   expect(await cli(['lookup', file, 'minecraft'])).toMatchObject({ code: 0 });
