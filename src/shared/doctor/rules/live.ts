@@ -125,7 +125,7 @@ const failures: CauseRule<LiveCase> = (c) =>
       others.length === 0 &&
       !node.noVolume &&
       code !== 'agent-stopped' &&
-      (code !== 'member-failed' || shownBy.hint !== undefined);
+      (code !== 'member-failed' || shownBy.diagnosed === true);
     return {
       ...shownIn(c, [shownBy, ...others.map((one) => one.shownBy)]),
       ...placeOfNodes(namesOf(down)),

@@ -57,13 +57,15 @@ function agentJudge(scope: DatacenterScope, { evidence }: Cluster) {
     const silence = isExplained ? undefined : failureOf(view?.leader ?? PENDING);
     const cause =
       isExplained || view === undefined || leaderIn(view) !== '' ? undefined : causes.get(node?.host ?? '');
-    const found = (code: LiveProblemCode, message: Message): LiveProblem =>
-      problem(
+    const found = (code: LiveProblemCode, message: Message): LiveProblem => ({
+      ...problem(
         code,
         { ...place, node: name },
         cause?.message ?? because(message, silence?.reason),
         cause?.hint ?? silence?.hint,
-      );
+      ),
+      ...(cause && { diagnosed: true }),
+    });
     const runsIn = view && answers(view) ? visibleIn(view.self)?.datacenter : undefined;
     const differs = node && !isStopped && difference(place.datacenter, node, members.get(name), runsIn);
     if (differs) return differs;
