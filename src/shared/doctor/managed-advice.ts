@@ -1,7 +1,7 @@
 /** Fits advice to who manages the cluster. A plan reverts or rejects what is changed by hand in Raftyard's files, containers and tokens. */
 import { type Offers, runnableHint } from '../availability.js';
 import { visibleIn } from '../reading.js';
-import { actionsOf, ifManaged, type Message, msg, suggest } from '../text/index.js';
+import { actionsOf, ifManaged, type Message, msg, offering, suggest } from '../text/index.js';
 import { RPC_ISSUE } from '../versions/rpc-issue.js';
 import { CODES, type FindingCode } from './codes.js';
 import type { InspectedEvidence } from './types.js';
@@ -11,16 +11,28 @@ const thenApply = (edit: Message): Message => msg`${edit} Then apply the documen
 
 /** Adds where a managed cluster sets the keys of Consul that some advice names. */
 export const underConfig = (advice: Message): Message =>
-  ifManaged(msg`${advice} Consul’s settings belong under config in the document.`, advice);
+  ifManaged(
+    offering(msg`${advice} Consul’s settings belong under config in the document.`, 'config'),
+    advice,
+  );
 
 export const SET_UP_DNS = thenApply(
-  msg`Set up DNS in the document, and not by hand: dns.resolver or dns.containers serves containers, dns.hosts serves the hosts, and dns.upstream resolves other names.`,
+  offering(
+    msg`Set up DNS in the document, and not by hand: dns.resolver or dns.containers serves containers, dns.hosts serves the hosts, and dns.upstream resolves other names.`,
+    'dns',
+  ),
 );
 export const DNS_FOR_HOSTS = thenApply(
-  msg`Programs on a host resolve Consul’s names through systemd-resolved. If they need them, set dns.hosts: true, which requires that service on every host.`,
+  offering(
+    msg`Programs on a host resolve Consul’s names through systemd-resolved. If they need them, set dns.hosts: true, which requires that service on every host.`,
+    'dns-hosts-on',
+  ),
 );
 export const CHANGE_UPSTREAM = thenApply(
-  msg`Set dns.upstream to DNS servers that answer, and that do not forward to Consul.`,
+  offering(
+    msg`Set dns.upstream to DNS servers that answer, and that do not forward to Consul.`,
+    'dns-upstream',
+  ),
 );
 export const RESTORE_TOKEN = msg`Apply the document to restore the agent’s token${apply}.`;
 export const RESTORE_RESOLVER = msg`Apply the document to restore the resolver and its agent${apply}. If the plan has no changes, read the resolver’s log, and restart its container.`;
@@ -51,12 +63,20 @@ const SHARED: readonly (readonly [Message, ...FindingCode[]])[] = [
   ],
   [RESTORE_TOKEN, 'token-rejected', 'agent-token-denied', 'dns-token-rejected'],
   [
-    thenApply(msg`Set the host’s advertise to an address of its own that the other hosts can reach.`),
+    thenApply(
+      offering(
+        msg`Set the host’s advertise to an address of its own that the other hosts can reach.`,
+        'hosts',
+      ),
+    ),
     'bind-address',
     'advertise-unreachable',
   ],
   [
-    msg`With firewall: open in the document, an apply opens Consul’s ports${apply}. Also allow 8300/tcp, and 8301 and 8302 (TCP and UDP), in your own rules and any security group.`,
+    offering(
+      msg`With firewall: open in the document, an apply opens Consul’s ports${apply}. Also allow 8300/tcp, and 8301 and 8302 (TCP and UDP), in your own rules and any security group.`,
+      'firewall',
+    ),
     'gossip-blocked',
     'rpc-blocked',
     'udp-blocked',
@@ -107,46 +127,85 @@ const MANAGED: Readonly<Partial<Record<FindingCode, Message>>> = {
   ...Object.fromEntries(SHARED.flatMap(([advice, ...codes]) => codes.map((code) => [code, advice]))),
   ...Object.fromEntries(OF_CONFIG.map((code) => [code, underConfig(CODES[code].next)])),
   'config-invalid': thenApply(
-    msg`Correct config or agentOptions in the document, or your own file on the host.`,
+    offering(
+      msg`Correct config or agentOptions in the document, or your own file on the host.`,
+      'config',
+      'agent-options',
+    ),
   ),
   'port-in-use': thenApply(msg`Stop that program, or give it another port.`),
   'no-agent': msg`Apply the document to create the container${apply}.`,
-  'file-limit': thenApply(msg`Raise the host’s runtime.openFiles.`),
+  'file-limit': thenApply(offering(msg`Raise the host’s runtime.openFiles.`, 'hosts')),
   'certificate-not-yet-valid': thenApply(msg`Check the clock of the machine that issued it.`),
   'gossip-key-mismatch': msg`Apply the document to give the agent the cluster’s gossip key${apply}. If only its keyring is outdated, follow the repair.`,
   'node-name-duplicate': msg`Stop or rename the agent that is not in the document.`,
   'node-renamed': thenApply(msg`Remove the old name with consul force-leave.`),
   'node-id-differs': msg`Apply the document to remove the outdated entry from the catalog${apply}.`,
   'wan-blocked': thenApply(
-    msg`Allow 8302 (TCP and UDP) and 8300/tcp between their servers, and check each host’s advertiseWan.`,
+    offering(
+      msg`Allow 8302 (TCP and UDP) and 8300/tcp between their servers, and check each host’s advertiseWan.`,
+      'hosts',
+    ),
   ),
-  'peer-address-changed': msg`Give the hosts their old addresses, or correct the document and recover the cluster${suggest('recover')}.`,
+  'peer-address-changed': offering(
+    msg`Give the hosts their old addresses, or correct the document and recover the cluster${suggest('recover')}.`,
+    'hosts',
+  ),
   'data-lost': msg`Restore the newest snapshot from before the loss${suggest('snapshot-list')}. If Consul rejects your tokens, plan the document first${suggest('plan')}.`,
   'server-data-lost': msg`Restore their data directories, or recover from the server that still has its data${suggest('recover')}.`,
   'servers-down': msg`Start their hosts, and apply the document${apply}. Only if they are permanently lost, recover the others${suggest('recover')}.`,
   'stale-peer': msg`If it is permanently gone, remove the peer. Without a leader, that takes a recovery${suggest('recover')}.`,
-  'bootstrap-left-on': thenApply(msg`Set bootstrap: robust, and remove any -bootstrap from agentOptions.`),
-  'api-unreachable': thenApply(
-    msg`Set api: containers, and give the container the address of Docker’s bridge.`,
+  'bootstrap-left-on': thenApply(
+    offering(
+      msg`Set bootstrap: robust, and remove any -bootstrap from agentOptions.`,
+      'bootstrap',
+      'agent-options',
+    ),
   ),
-  'api-open': thenApply(msg`Set secure.acl: true, or api: loopback.`),
+  'api-unreachable': thenApply(
+    offering(
+      msg`Set api: containers, and give the container the address of Docker’s bridge.`,
+      'api-containers',
+    ),
+  ),
+  'api-open': thenApply(offering(msg`Set secure.acl: true, or api: loopback.`, 'secure', 'api-loopback')),
   'remote-script-checks': thenApply(
-    msg`Remove that setting from agentOptions or from your own file, and set scriptChecks: true.`,
+    offering(
+      msg`Remove that setting from agentOptions or from your own file, and set scriptChecks: true.`,
+      'agent-options',
+      'script-checks',
+    ),
   ),
   'check-script': thenApply(
-    msg`Choose an image that has the program, or add it to the host’s runtime.mounts.`,
+    offering(
+      msg`Choose an image that has the program, or add it to the host’s runtime.mounts.`,
+      'image',
+      'hosts',
+    ),
   ),
   'rpc-streams-dropped': thenApply(
-    msg`Set ${RPC_ISSUE.workaround.key} to ${RPC_ISSUE.workaround.value} under serverConfig, as ${RPC_ISSUE.url} explains.`,
+    offering(
+      msg`Set ${RPC_ISSUE.workaround.key} to ${RPC_ISSUE.workaround.value} under serverConfig, as ${RPC_ISSUE.url} explains.`,
+      'server-config',
+    ),
   ),
   'split-servers': msg`Their data is not merged. Back up each side, and decide which to keep.`,
   'datacenter-missing': thenApply(
     msg`If it still exists, check its servers and port 8302. Otherwise remove it from the document.`,
   ),
   'dns-loop': CHANGE_UPSTREAM,
-  'dns-domain-differs': msg`Use the agent’s domain in the applications and forwarders, or set alt_domain under config in the document.`,
-  'dns-blocked': msg`With firewall: open in the document, an apply admits the containers’ DNS queries${apply}. Also allow the port for UDP and TCP in your own rules.`,
-  'dns-search': msg`End the name with a dot, or remove that search domain from the container, the host, or dns.search in the document.`,
+  'dns-domain-differs': offering(
+    msg`Use the agent’s domain in the applications and forwarders, or set alt_domain under config in the document.`,
+    'config',
+  ),
+  'dns-blocked': offering(
+    msg`With firewall: open in the document, an apply admits the containers’ DNS queries${apply}. Also allow the port for UDP and TCP in your own rules.`,
+    'firewall',
+  ),
+  'dns-search': offering(
+    msg`End the name with a dot, or remove that search domain from the container, the host, or dns.search in the document.`,
+    'dns',
+  ),
 };
 
 /** The rules' own advice for these is an edit by hand too, unless it is written for a managed cluster. */

@@ -7,7 +7,9 @@ export type EditName =
   | 'api-containers'
   | 'api-loopback'
   | 'applications'
+  | 'bootstrap'
   | 'client-config'
+  | 'config'
   | 'daily-snapshots'
   | 'data'
   | 'dns'
@@ -23,6 +25,7 @@ export type EditName =
   | 'dns-restart'
   | 'dns-short-names'
   | 'dns-upstream'
+  | 'firewall'
   | 'gossip-off'
   | 'hosts'
   | 'image'
@@ -34,9 +37,13 @@ export type EditName =
   | 'registrar-image'
   | 'registrar-services'
   | 'rejoin-age'
+  | 'script-checks'
+  | 'secure'
   | 'secure-acl'
   | 'secure-gossip'
   | 'secure-tls'
+  | 'server-config'
+  | 'wan-services'
   | 'workdir';
 
 interface Offering extends Message {

@@ -19,7 +19,7 @@ import { repairOf } from '../../../src/shared/doctor/repairs/index.js';
 import { parseReport } from '../../../src/shared/doctor/report.js';
 import { NO_LOGIN } from '../../../src/shared/live/evidence.js';
 import { mapReading, visibleIn } from '../../../src/shared/reading.js';
-import { english } from '../../../src/shared/text/index.js';
+import { editsIn, english } from '../../../src/shared/text/index.js';
 import { faultsOf } from '../../incidents/verdict.js';
 
 const REPORTS: Readonly<Record<string, object>> = JSON.parse(
@@ -53,6 +53,16 @@ it.each([
   const faults = faultsOf(evaluate(evidenceOf(name)));
   expect(faults).toMatchObject([{ code, node: 'node2' }]);
   expect(faults.map(({ message, next }) => `${english(message)} ${english(next)}`).join()).toContain(words);
+});
+
+it('offers the edit that its advice names, if Raftyard manages the cluster', () => {
+  const evidence = evidenceOf('dns-disabled');
+  const editsIf = (agents: boolean) => {
+    const inspection = { ...evidence.inspection, target: 'document' as const };
+    const found = evaluate({ ...evidence, inspection, offers: { ...evidence.offers, agents } });
+    return faultsOf(found).flatMap(({ next }) => editsIn(next));
+  };
+  expect([editsIf(true), editsIf(false)]).toEqual([['dns'], []]);
 });
 
 it('names a forwarder that its host bypasses first, as a risk while no application uses a name', () => {
@@ -191,6 +201,38 @@ it('reports denied DNS as a fault that an apply repairs, if the document asks fo
   expect(faultsOf(evaluate(evidence)).map((one) => [one.code, repairOf(one, evidence)?.operation])).toEqual([
     ['dns-hidden', { kind: 'apply' }],
   ]);
+});
+
+it('reports DNS that is denied on all agents once, and otherwise for each host', () => {
+  const { paths, survey, ...rest } = evidenceOf('acl');
+  const withThirdHost = <T>(all: readonly T[]): T[] => [
+    ...all,
+    ...all.flatMap((one) => {
+      const text = JSON.stringify(one);
+      const moved = text
+        .replaceAll('"docker02"', '"docker03"')
+        .replace('{"node":"node2","host"', '{"node":"node3","host"');
+      return moved === text ? [] : JSON.parse(moved);
+    }),
+  ];
+  const twice = {
+    ...paths,
+    hosts: withThirdHost(paths.hosts),
+    agents: withThirdHost(paths.agents),
+    trips: withThirdHost(paths.trips),
+    probes: withThirdHost(paths.probes),
+  };
+  const faultsIf = (isDenied: boolean) => {
+    const agents = survey.agents.map((one) => ({
+      ...one,
+      dnsDenied: mapReading(one.dnsDenied, () => isDenied),
+    }));
+    return faultsOf(evaluate({ ...rest, paths: twice, survey: { ...survey, agents } })).map(
+      ({ code }) => code,
+    );
+  };
+  expect(faultsIf(false)).toEqual(['dns-hidden', 'dns-hidden']);
+  expect(faultsIf(true)).toEqual(['dns-hidden']);
 });
 
 it('does not blame DNS on a host whose agent is down', () => {

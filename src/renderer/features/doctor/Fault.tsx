@@ -1,15 +1,18 @@
 import { Button } from '@mantine/core';
 import { ChevronRight } from 'lucide-react';
-import { runnableHint } from '../../../shared/availability.js';
+import type { ReactNode } from 'react';
+import { canRun, runnableHint } from '../../../shared/availability.js';
 import type { Observation } from '../../../shared/doctor/types.js';
 import type { ShownFinding } from '../../../shared/ipc/doctor.js';
 import { exactTimeText, msg, plural, timeText } from '../../../shared/text/index.js';
+import { showPlan } from '../../commands/commands.js';
 import { showPlace } from '../../commands/remedies.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { offers } from '../../stores/connection.js';
 import { useRun } from '../../stores/run.js';
 import { closeDialog } from '../../stores/ui.js';
 import { ActionButton } from '../../ui/buttons.js';
+import { EditButtons } from '../../ui/EditButtons.js';
 import { HintButtons } from '../../ui/HintButtons.js';
 import { Paged } from '../../ui/Paged.js';
 import { withCode } from '../../ui/with-code.js';
@@ -26,6 +29,15 @@ export interface FindingProps {
   readonly asOf: string;
   readonly hasDocument: boolean;
   onRepair(finding: ShownFinding): void;
+}
+
+/** Closes the dialog when one of these buttons is clicked, because their pages lie behind it. */
+function LeavesDialog({ children }: { readonly children: ReactNode }) {
+  return (
+    <div onClickCapture={({ target }) => (target as Element).closest('button') && closeDialog()}>
+      {children}
+    </div>
+  );
 }
 
 /** Shows a cause with its evidence and next step, and its symptoms folded below it. */
@@ -50,10 +62,9 @@ export function Fault({ first, ...props }: FindingProps & { readonly first: bool
       <div className={styles.actions}>
         <RepairButton {...props} main={first} />
         {hasDocument && repair === undefined && (
-          // Their pages lie behind the dialog.
-          <div onClickCapture={({ target }) => (target as Element).closest('button') && closeDialog()}>
+          <LeavesDialog>
             <HintButtons of={{ message, hint: nextOf(props) }} />
-          </div>
+          </LeavesDialog>
         )}
         {hasDocument && node !== undefined && (
           <ActionButton
@@ -122,6 +133,11 @@ export function Facts(props: FactsProps) {
       <dt>{say(msg`Next step`)}</dt>
       <dd>
         <Sentence text={nextOf(props)} />
+        {props.hasDocument && canRun('apply', offers()) && (
+          <LeavesDialog>
+            <EditButtons hint={nextOf(props)} plan={showPlan} />
+          </LeavesDialog>
+        )}
       </dd>
     </dl>
   );

@@ -1,5 +1,5 @@
 /** The codes of risks: the cluster works, but can fail or be abused. */
-import { msg, suggest } from '../../text/index.js';
+import { msg, offering, suggest } from '../../text/index.js';
 import { RPC_ISSUE } from '../../versions/rpc-issue.js';
 import { APPLY, entry } from './entry.js';
 
@@ -43,7 +43,10 @@ export const CLUSTER_RISKS = {
   ),
   'service-public': entry(
     msg`A service is open on a public address`,
-    msg`Add its port to privatePorts, and apply the document${suggest('apply')}. Mute this risk for a service that should be public.`,
+    offering(
+      msg`Add its port to privatePorts, and apply the document${suggest('apply')}. Mute this risk for a service that should be public.`,
+      'private-ports',
+    ),
   ),
   'quorum-at-risk': entry(msg`The cluster has no fault tolerance`, msg`Run three or five healthy servers.`),
   'certificate-ends': entry(msg`A certificate expires soon`, msg`Renew it.`),

@@ -1,6 +1,6 @@
 /** The codes of faults of services, their checks and their registration. */
 import { REGISTER_HOST_ADDRESS } from '../../live/confined-address.js';
-import { msg, suggest } from '../../text/index.js';
+import { msg, offering, suggest } from '../../text/index.js';
 import { APPLY, entry, faultOrRisk } from './entry.js';
 
 const REGISTER_PORT = msg`Register the port that callers connect to. An application that chooses a free port must register after it has begun to listen.`;
@@ -196,7 +196,10 @@ export const SERVICE_CODES = {
   'resolver-down': entry(msg`A resolver does not run`, APPLY),
   'resolver-upstream': entry(
     msg`A resolver gets no answer from its upstream servers`,
-    msg`Repair these servers, or name others in dns.upstream. Then apply the document${suggest('apply')}.`,
+    offering(
+      msg`Repair these servers, or name others in dns.upstream. Then apply the document${suggest('apply')}.`,
+      'dns-upstream',
+    ),
   ),
   'resolver-silent': entry(msg`A resolver does not answer`, msg`Read its log, and restart its container.`),
   unexplained: entry(

@@ -4,7 +4,7 @@ import { instanceLabel } from '../../live/instance-label.js';
 import type { PathHop } from '../../live/lookup-path.js';
 import { privatePortText, rulesAgainst } from '../../probes/reach.js';
 import { withRestartWarning } from '../../text/docker-restart.js';
-import { type Message, msg, suggest } from '../../text/index.js';
+import { type Message, msg, offering, suggest } from '../../text/index.js';
 import {
   insideOf,
   ipFamily,
@@ -117,7 +117,10 @@ function keptPrivate(net: Network, from: Space, home: HostSetup, to: Place): Pro
         next: msg`Apply the document, which admits that address${suggest('apply')}.`,
       },
     );
-  const next = msg`If ${from.host.name} should reach it, give that host a node in the document, and apply it${suggest('apply')}. That also admits new addresses and bridges. To admit it to this port alone, list its address under from in privatePorts.`;
+  const next = offering(
+    msg`If ${from.host.name} should reach it, give that host a node in the document, and apply it${suggest('apply')}. That also admits new addresses and bridges. To admit it to this port alone, list its address under from in privatePorts.`,
+    'private-ports',
+  );
   if (from.host !== home && rulesAgainst([rules], to.port, from.host.addresses) !== undefined)
     return problemAt(home, 'instance-blocked', message, { next });
   return undefined;
@@ -138,7 +141,10 @@ function withoutWanAddress(net: Network, from: Space, home: HostSetup, to: Place
     {
       next: net.evidence.hasWanServices
         ? msg`Publish its port on ${wanAddress} too, and apply the document if it has changed${suggest('apply')}.`
-        : msg`Set wanServices: true in the document, and apply it${suggest('apply')}. The port must be published on ${wanAddress}.`,
+        : offering(
+            msg`Set wanServices: true in the document, and apply it${suggest('apply')}. The port must be published on ${wanAddress}.`,
+            'wan-services',
+          ),
     },
   );
 }

@@ -5,7 +5,7 @@ import { firstBroken, originText, type PathHop } from '../../live/lookup-path.js
 import type { Skipped } from '../../live/rules/rule.js';
 import { oncePer } from '../../memo.js';
 import { type Gap, gapOf, visibleIn } from '../../reading.js';
-import { english, type Message, msg, suggest } from '../../text/index.js';
+import { english, type Message, msg, offering, suggest } from '../../text/index.js';
 import { isSparePort } from '../catalog/callers.js';
 import { instancesIn, isCritical } from '../catalog/view.js';
 import { JOIN_CODES, START_CODES } from '../codes/agents.js';
@@ -148,12 +148,16 @@ const pathCauses: CauseRule = (c) => {
   );
   // An application that is known to use the name speaks for its group.
   found.sort((a, b) => Number(b.path.trip.dns === 'named') - Number(a.path.trip.dns === 'named'));
+  // ACLs that hide the catalog from every agent are one cause, however many hosts meet it.
+  const denied = c.problems.flatMap(({ code, datacenter }) => (code === 'dns-denied' ? datacenter : []));
+  const placeOf = ({ path: { trip }, hop }: (typeof all)[number]) =>
+    hop.code === 'dns-hidden' && denied.includes(trip.datacenter) ? [trip.datacenter] : hop.host;
   const groups = groupBy(found, (one) =>
     JSON.stringify([
       isSure(one),
       one.path.isCutOff,
       one.hop.code,
-      one.hop.host,
+      placeOf(one),
       isOfService(one.hop) && one.path.service,
     ]),
   );
@@ -196,7 +200,10 @@ const pathCauses: CauseRule = (c) => {
       ],
       next:
         c.evidence.lacksResolver && trip.container !== undefined && hop.code === 'nameservers-mixed'
-          ? msg`To fix this, set dns.resolver: true in the document, and apply it${suggest('apply')}.`
+          ? offering(
+              msg`To fix this, set dns.resolver: true in the document, and apply it${suggest('apply')}.`,
+              'dns-resolver-on',
+            )
           : hop.next,
       explains: ({ code, datacenter, host }) =>
         (hop.code === 'dns-hidden' && code === 'dns-denied' && datacenter === trip.datacenter) ||

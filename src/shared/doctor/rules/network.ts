@@ -5,7 +5,7 @@ import { failureOf } from '../../live/evidence.js';
 import type { PortTest } from '../../live/inspection.js';
 import { privatePortText, rulesAgainst } from '../../probes/reach.js';
 import { visibleIn } from '../../reading.js';
-import { type Message, msg, suggest } from '../../text/index.js';
+import { type Message, msg, offering, suggest } from '../../text/index.js';
 import { asKind } from '../../text/kinds.js';
 import {
   addressOf,
@@ -118,7 +118,11 @@ const blockedInLan: CauseRule = (c) =>
           : msg`${node} cannot reach ${others} on ${ports}`,
       links: linksOf(links),
       ...(kept && {
-        next: msg`Give ${others} the right advertise address in the document, and apply it${suggest('apply')}. For an agent that is not in the document, add its address to networks.`,
+        next: offering(
+          msg`Give ${others} the right advertise address in the document, and apply it${suggest('apply')}. For an agent that is not in the document, add its address to networks.`,
+          'hosts',
+          'networks',
+        ),
       }),
       // Whatever blocks gossip over TCP is likely to block UDP too, which an old agent cannot be tested for.
       targets: portsOf([

@@ -1,7 +1,7 @@
 /** Recognizes a failing HTTP check that its agent sends through a proxy. */
 
 import type { ObservedCheck } from '../../live/index.js';
-import { ifManaged, msg, suggest } from '../../text/index.js';
+import { ifManaged, msg, offering, suggest } from '../../text/index.js';
 import { proxyVariable } from '../../values/proxy.js';
 import type { Case } from './case.js';
 
@@ -27,7 +27,10 @@ export function proxiedCheck({ agents }: Case, { node, output }: ObservedCheck) 
         ? msg`the check of ${what} on ${nodes} goes through a proxy that its agent cannot reach`
         : msg`the check of ${what} on ${nodes} goes through the proxy in its agent’s ${variable ?? ''}, and fails`,
     next: ifManaged(
-      msg`Add ${host} to NO_PROXY in the host’s runtime.env, and apply the document${suggest('apply')}.`,
+      offering(
+        msg`Add ${host} to NO_PROXY in the host’s runtime.env, and apply the document${suggest('apply')}.`,
+        'hosts',
+      ),
       msg`Add ${host} to NO_PROXY in the agent’s environment, then restart the agent.`,
     ),
   };
