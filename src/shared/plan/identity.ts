@@ -9,7 +9,7 @@ import { REGISTRATION_CODES } from './capability-data/registrar.js';
 import type { IssueCode } from './issue-codes.js';
 import { RELEASED_CODES } from './released-codes.js';
 import { STEP_KINDS } from './step-kinds.js';
-import type { Plan, PlanIssue, Step } from './types.js';
+import type { Plan, PlanIssue, Step, StepKind } from './types.js';
 
 /** The parts of a plan that identify it. A plan that was saved as JSON has them too. */
 export interface PlanContent extends Omit<Plan, 'id' | 'issues' | 'steps'> {
@@ -111,6 +111,9 @@ export const documentDigestOf = ({ mute: _mute, ...deployed }: Topology): string
 
 const LONG_LIST = 32;
 
+/** Releases gave these steps a medium risk on idle hosts too, and the IDs of their saved plans include it. */
+const RESTARTS_DOCKER: ReadonlySet<StepKind> = new Set<StepKind>(['engine-dns', 'engine-dns-undo']);
+
 /**
  * Returns the ID of a plan: the digest of its inputs, its issues, its actions and their order.
  * A large plan is hashed in parts, because it may not fit in one string.
@@ -118,11 +121,11 @@ const LONG_LIST = 32;
 export function planId(plan: PlanContent): string {
   const { version, kind, clusterId, documentDigest, factsDigest } = plan;
   const actions = rewordedActions(plan.steps, releasedText);
-  const steps = plan.steps.map(({ id, host, node, risk, needs, startAfter, turn }, index) => [
+  const steps = plan.steps.map(({ id, host, node, risk, needs, startAfter, turn, action }, index) => [
     id,
     host,
     node,
-    risk,
+    RESTARTS_DOCKER.has(action.kind) ? 'medium' : risk,
     needs,
     startAfter,
     turn,

@@ -18,7 +18,7 @@ import { defined } from '../../../values/defined.js';
 import { registrarName } from '../../registrar/desired/paths.js';
 import { resolverPaths } from '../desired/resolver.js';
 import type { Order } from './resolver-steps.js';
-import { restartText } from './restart.js';
+import { restartRisk, restartText } from './restart.js';
 
 /** Returns the directory with the backup of the engine's original file. */
 const keepDirectory = (workdir: string): string => `${workdir}/.raftyard`;
@@ -124,7 +124,7 @@ export function addEngine(
         : msg`Set the resolver as the DNS server for containers on ${node.host}, and restart Docker`,
     before: listed(now),
     after: listed(need),
-    risk: 'medium',
+    risk: restartRisk(node, facts),
     note: repeating('engine-restart', restartText(node, facts)),
     needsRoot: true,
     commands: [
@@ -165,7 +165,7 @@ export function addEngineUndo(lane: Lane, { node, facts }: Place, ours: OurSetti
     title: msg`Restore Docker’s DNS settings on ${node.host}, and restart it`,
     before: listed(ours),
     after: msg`the original settings, with later changes by others; containers no longer resolve service names`,
-    risk: 'medium',
+    risk: restartRisk(node, facts, removedOn(lane, facts)),
     note: repeating('engine-restart', restartText(node, facts, removedOn(lane, facts))),
     needsRoot: true,
     commands: [undoCommand(ours), ...restartCommands()],

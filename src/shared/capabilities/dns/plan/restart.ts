@@ -4,7 +4,7 @@ import type { DesiredNode } from '../../../desired/types.js';
 import type { DnsNeed } from '../../../plan/capability-data/dns.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import { busyWith, restartObstacle } from '../../../plan/host/engine-restart.js';
-import type { PlanIssue } from '../../../plan/types.js';
+import type { PlanIssue, Risk } from '../../../plan/types.js';
 import { type Message, msg, nameList, suggest } from '../../../text/index.js';
 import type { RemovalOptions } from '../../contract/plan.js';
 import { resolverName } from '../desired/resolver.js';
@@ -19,6 +19,16 @@ const restartsBeforeAgent = ({ dns }: DesiredNode, { containers }: ReachableFact
 /** Returns whether a restart of Docker interrupts nothing. */
 export const isIdle = (node: DesiredNode, facts: ReachableFacts): boolean =>
   restartsBeforeAgent(node, facts) && facts.dns?.running.length === 0;
+
+/**
+ * Returns the risk of a restart of Docker, which is low if no container runs by then.
+ * @param removed the containers that the plan removes before the restart
+ */
+export function restartRisk(node: DesiredNode, facts: ReachableFacts, removed: readonly string[] = []): Risk {
+  const isEmptied =
+    removed.includes(node.container.name) && facts.dns?.running.every(({ name }) => removed.includes(name));
+  return isIdle(node, facts) || isEmptied === true ? 'low' : 'medium';
+}
 
 /** Returns the issues of a restart of the engine, which affects all containers on the host; empty without one. */
 export function restartIssue(
