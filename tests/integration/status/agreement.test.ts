@@ -75,8 +75,9 @@ it.each([
 it('accepts outlines that differ only in the order of tags, which Consul chooses at random', async () => {
   mode = 'without UI';
   for (let round = 0; round < 3; round++) {
-    const { problems, notes } = await status();
-    expect([...problems, ...notes.filter(({ code }) => code === 'unchecked')]).toEqual([]);
+    const { code, stdout } = await cli(['status', file, '--verbose']);
+    expect(stdout).not.toContain('copies of the catalog');
+    expect(code).toBe(0);
   }
 });
 
