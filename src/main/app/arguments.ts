@@ -7,7 +7,13 @@ export interface StartArguments {
   readonly file: string | null;
   /** Apply the document's plan immediately. */
   readonly apply: boolean;
+  /** Connect to the document's cluster immediately, and show its graph. */
+  readonly connect: boolean;
+  /** Absolute path of a file with the vault's passphrase. With it, the app leaves the system's keyring alone. */
+  readonly passphraseFile: string | null;
 }
+
+const PASSPHRASE_FILE = '--vault-passphrase-file=';
 
 /**
  * Parses the process arguments.
@@ -17,7 +23,13 @@ export interface StartArguments {
 export function parseArguments(argv: readonly string[], packaged: boolean, cwd: string): StartArguments {
   const words = argv.slice(1).filter((word) => !word.startsWith('-'));
   const [given] = packaged ? words : words.slice(1);
-  return { file: given === undefined ? null : pathOf(given, cwd), apply: argv.includes('--apply') };
+  const passphraseFile = argv.find((word) => word.startsWith(PASSPHRASE_FILE))?.slice(PASSPHRASE_FILE.length);
+  return {
+    file: given === undefined ? null : pathOf(given, cwd),
+    apply: argv.includes('--apply'),
+    connect: argv.includes('--connect'),
+    passphraseFile: passphraseFile === undefined ? null : resolve(cwd, passphraseFile),
+  };
 }
 
 /**

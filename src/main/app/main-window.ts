@@ -146,14 +146,17 @@ export class MainWindow implements Outbox {
       this.tabs.open(document.path, Promise.resolve(document));
   }
 
-  /** Called when a page listens to events. @returns the document to open, and whether to apply it immediately */
-  async pageReady(
-    tab: Tab,
-  ): Promise<{ readonly open: OpenedDocument | null; readonly applyAtOnce: boolean }> {
+  /** Called when a page listens to events. @returns the document to open, and whether to apply it or connect to it immediately */
+  async pageReady(tab: Tab): Promise<{
+    readonly open: OpenedDocument | null;
+    readonly applyAtOnce: boolean;
+    readonly connectAtOnce: boolean;
+  }> {
     const applyAtOnce = this.#start?.apply === true;
+    const connectAtOnce = this.#start?.connect === true;
     this.#start = null;
     if (this.#stage === 'opening') await this.#restore();
-    return { open: await this.tabs.ready(tab), applyAtOnce };
+    return { open: await this.tabs.ready(tab), applyAtOnce, connectAtOnce };
   }
 
   /**

@@ -40,6 +40,7 @@ import { WindowStateStore } from './window-state.js';
 
 const folder = join(raftyardHome(), 'app');
 const logs = join(raftyardHome(), 'logs');
+const startArguments = parseArguments(process.argv, app.isPackaged, process.cwd());
 const STORED_MS = 3000;
 const redactor = new Redactor();
 const learn = (secret: string): void => redactor.learn(secret);
@@ -106,7 +107,7 @@ function setupWindow(language: () => Language, createWork: (tab: Tab) => TabWork
   const window: MainWindow = new MainWindow({
     states: new WindowStateStore(folder),
     language,
-    start: parseArguments(process.argv, app.isPackaged, process.cwd()),
+    start: startArguments,
     recent,
     drafts,
     read,
@@ -178,7 +179,7 @@ function start(keyring: Encryption | null, onFinder: ReturnType<typeof listenToF
   const { window, menu, recent, layouts, drafts, read } = setupWindow(language, (tab) => works.create(tab));
   session.defaultSession.protocol.handle(SCHEME, (request) => servePage(request, window.awaitsDocument));
   const secrets = new KeyringSecrets(folder, keyring);
-  const questions = new Questions(window, secrets, learn);
+  const questions = new Questions(window, secrets, learn, startArguments.passphraseFile);
   const updates = setupUpdates(window);
   const dialogs = systemDialogs(window, language);
   const operations = new OnDemand(async () => {
@@ -263,7 +264,7 @@ async function runApp(): Promise<void> {
   setupPages();
   const onFinder = listenToFinder();
   await app.whenReady();
-  start(await openKeyring(), onFinder);
+  start(startArguments.passphraseFile === null ? await openKeyring() : null, onFinder);
 }
 
 setupProcess();

@@ -1,12 +1,12 @@
 /** Obtains passphrases of vaults, secrets files and recovery kits: from a file, a file descriptor, a command or a prompt. */
-import { closeSync, readFileSync, statSync } from 'node:fs';
+import { closeSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { RaftyardError } from '../../shared/errors.js';
 import { type Message, msg, type Text } from '../../shared/text/index.js';
 import type { SecretOptions } from '../engine/types.js';
 import { fileError } from '../store/file-error.js';
 import { raftyardHome } from '../store/paths.js';
 import { NoPassphrase } from '../store/secrets/no-passphrase.js';
+import { readPassphrase, withoutLineEnd } from '../store/secrets/passphrase-file.js';
 
 export interface VaultOptions {
   readonly vault?: string;
@@ -40,28 +40,12 @@ export const vaultPath = (options: VaultOptions): string =>
 export const hasVaultPassphrase = (options: VaultOptions): boolean =>
   (options.vaultPassphraseFile ?? options.vaultPassphraseFd ?? options.vaultPassphraseCommand) !== undefined;
 
-const oneLine = (text: string): string => text.replace(/\r?\n$/, '');
-
-/** Reads a passphrase file; rejects one that others can read. @throws RaftyardError usage, io */
-function readPassphrase(file: string): string {
-  try {
-    // Windows has no such mode bits; there the folder's permissions apply.
-    if (process.platform !== 'win32' && (statSync(file).mode & 0o077) !== 0)
-      throw new RaftyardError('usage', msg`other users can read the passphrase file ${file}`, {
-        hint: msg`Run chmod 600 on it first.`,
-      });
-    return oneLine(readFileSync(file, 'utf8'));
-  } catch (error) {
-    throw fileError(msg`cannot read the passphrase file ${file}`, error);
-  }
-}
-
 /** Reads a passphrase from a file descriptor. @throws RaftyardError io */
 function readDescriptor(fd: number): string {
   try {
     const text = readFileSync(fd, 'utf8');
     closeSync(fd);
-    return oneLine(text);
+    return withoutLineEnd(text);
   } catch (error) {
     throw fileError(msg`cannot read file descriptor ${fd}`, error);
   }

@@ -5,6 +5,7 @@ import type { NewClusterQuestion } from '../../shared/live/identity.js';
 import type { Message, Text } from '../../shared/text/index.js';
 import type { SecretOptions } from '../engine/types.js';
 import type { ConnectorPrompts, Consent, ConsentQuestion, SecretQuestion } from '../host/types.js';
+import { readPassphrase } from '../store/secrets/passphrase-file.js';
 import type { Outbox, SomeHandlers } from './gateway.js';
 
 /** Stores secrets that the user agreed to keep. */
@@ -32,17 +33,27 @@ export class Questions implements ConnectorPrompts {
   /** Answers that are reused in this run until a question says that they were rejected. */
   #accepted = new Map<string, string>();
   readonly #onSecret: (secret: string) => void;
+  readonly #passphraseFile: string | null;
 
-  /** @param onSecret receives every secret, so that logs can redact it */
-  constructor(outbox: Outbox, keeper: SecretKeeper, onSecret: (secret: string) => void) {
+  /**
+   * @param onSecret receives every secret, so that logs can redact it
+   * @param passphraseFile has the vault's passphrase
+   */
+  constructor(
+    outbox: Outbox,
+    keeper: SecretKeeper,
+    onSecret: (secret: string) => void,
+    passphraseFile: string | null = null,
+  ) {
     this.#outbox = outbox;
     this.#keeper = keeper;
     this.#onSecret = onSecret;
+    this.#passphraseFile = passphraseFile;
   }
 
   /** Returns questions that are shown in another place, and share the accepted answers with these. */
   in(outbox: Outbox): Questions {
-    const other = new Questions(outbox, this.#keeper, this.#onSecret);
+    const other = new Questions(outbox, this.#keeper, this.#onSecret, this.#passphraseFile);
     other.#accepted = this.#accepted;
     other.onAnswer = () => this.onAnswer?.();
     return other;
@@ -127,7 +138,11 @@ export class Questions implements ConnectorPrompts {
 
   /** Asks for the passphrase of a vault or recovery kit, which is never stored beyond this run. */
   readonly passphrase: SecretOptions['passphrase'] = async (of, path, wrong) => {
-    const answer = await this.#ask({ kind: 'passphrase', of, path, wrong: wrong !== null });
+    const file = wrong === null && (of === 'vault' || of === 'new-vault') ? this.#passphraseFile : null;
+    const answer =
+      file === null
+        ? await this.#ask({ kind: 'passphrase', of, path, wrong: wrong !== null })
+        : { secret: readPassphrase(file) };
     if (answer === null || !('secret' in answer)) return null;
     this.#onSecret(answer.secret);
     return answer.secret;

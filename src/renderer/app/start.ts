@@ -7,14 +7,14 @@ import { listenToMenu } from '../commands/commands.js';
 import { openFile, show } from '../commands/files.js';
 import { followFile } from '../commands/follow-file.js';
 import { notify, notifyError, notifyWarning } from '../commands/notify.js';
-import { startDriftPolicy, startLivePolicy } from '../commands/watch.js';
+import { startDriftPolicy, startLivePolicy, watch } from '../commands/watch.js';
 import { call, listen } from '../lib/ipc.js';
 import { followAdoption } from '../stores/adoption.js';
 import { listenToSettings, useApp } from '../stores/app.js';
 import { followApplied } from '../stores/applied.js';
 import { useDocument } from '../stores/document.js';
 import { followHostChecks } from '../stores/host-problems.js';
-import { listenToLive } from '../stores/live.js';
+import { listenToLive, useLive } from '../stores/live.js';
 import { listenToQuestions } from '../stores/questions.js';
 import { discardOutOfSight, listenToRuns, unconfirmed, useRun } from '../stores/run.js';
 import { listenToTabs } from '../stores/tabs.js';
@@ -60,6 +60,7 @@ export async function startApp(): Promise<void> {
   ]);
   if (start?.open) await firstScreen(start.open);
   followVisit();
+  if (start?.open && start.connectAtOnce) connectAtOnce();
   if (start?.open && start.applyAtOnce) void applyAtOnce();
 }
 
@@ -76,6 +77,11 @@ async function firstScreen(document: OpenedDocument): Promise<void> {
   const font = loadFont('JetBrains Mono Latin');
   show(document);
   await Promise.all([loadPage(useUi.getState().view), font]);
+}
+
+function connectAtOnce(): void {
+  useUi.getState().show('topology');
+  if (!useLive.getState().watching) void watch();
 }
 
 async function applyAtOnce(): Promise<void> {

@@ -21,6 +21,7 @@ export const appChannels = {
   'app:ready': ask(nothing).answers<{
     readonly open: OpenedDocument | null;
     readonly applyAtOnce: boolean;
+    readonly connectAtOnce: boolean;
   }>(),
   'app:set-menu-state': ask(
     z.strictObject({

@@ -90,7 +90,7 @@ const OTHER_PROGRAM =
   /(^|[^\w-])(ansible-\w+|apt-get|aws|curl|docker|dnf|dpkg|firewall-cmd|gcloud|git|npm|npx|systemctl|sha256sum|usermod) /;
 /** Options that are named without their program, by program. */
 const OTHER_OPTIONS = Object.values({
-  'the desktop app': '--allow-no-sandbox --no-sandbox',
+  'the desktop app': '--allow-no-sandbox --connect --no-sandbox',
   'the demo script': '--apply --cli',
   'generated scripts': '--check --undo',
   redeploy: '--last --wait',
