@@ -1,61 +1,63 @@
-/** The demo's application: two labeled web containers on different hosts, and a third container that reaches them by name. */
-import { setTimeout as sleep } from 'node:timers/promises';
+/**
+ * The containers of the demo and of the README's picture. Each is a small web server in the registrar's image of Node.js, because the
+ * hosts may have no registry.
+ * @typedef {{ run: (host: string, script: string) => Promise<string>, image: string }} Hosts `run` runs a script as root and returns its
+ *   output; it rejects if the script fails
+ */
 import { exampleService } from './example-service.mjs';
-import { Stop } from './run.mjs';
 
-/** Connects to the hosts of a range. The build must exist. */
-async function practiceHosts(name) {
-  const { rangeConsole, rangeStatus } = await import('../../dist/main/range/index.js');
-  const { run } = await rangeConsole(name);
-  const hosts = (await rangeStatus(name)).hosts.slice(0, 3).map((host) => host.name);
-  return { run, hosts };
+export const DATABASE_PORT = 5432;
+export const WEB = { name: 'web', port: 8080, check: 'HTTP=/', hosts: ['docker01', 'docker02'] };
+export const MAILER = { name: 'mailer', port: 8025, check: 'HTTP=/', hosts: ['docker03'] };
+const SERVICES = [
+  WEB,
+  { name: 'api', port: 9000, check: 'HTTP=/', hosts: ['docker01', 'docker03'] },
+  { name: 'db', port: DATABASE_PORT, check: 'TCP=true', hosts: ['docker02'] },
+  MAILER,
+];
+const UNLABELED = { name: 'redis', port: 6379, hosts: ['docker01'] };
+/** The host whose containers call the services. */
+export const CALLER = 'docker03';
+
+export const urlOf = ({ name, port }) => `http://${name}.service.consul:${port}`;
+export const containerOf = ({ name, check }) => (check === undefined ? name : `shop-${name}`);
+
+/** Answers with its host and its release. A request for /crash ends it with an error. */
+export const server = (host, port, release) => `require("http").createServer(({ url }, page) => {
+  if (url !== "/crash") return page.writeHead(200, { release: "${release}" }).end("${host}");
+  console.error("The demo made this container crash. Start it again, and it stays up.");
+  page.end(() => process.exit(1));
+}).listen(${port}, () => console.log("Release ${release} is listening on port ${port}."));`;
+
+/** Returns a script that replaces a host's container of a service with this release. */
+export function replacement(service, host, image, release) {
+  const { name, port, check } = service;
+  const options = [
+    `--name ${containerOf(service)} --init -p ${port}:${port}`,
+    // Docker would repair the crash before the user sees it.
+    service === MAILER ? '' : '--restart unless-stopped',
+    check === undefined ? '' : `-l SERVICE_NAME=${name} -l SERVICE_CHECK_${check}`,
+  ];
+  return `docker rm -f ${containerOf(service)} >/dev/null 2>&1 || true
+    docker run -d ${options.join(' ')} ${image} node -e '${server(host, port, release)}' >/dev/null`;
 }
 
-/**
- * Waits until an apply has ended and left a registrar on every host.
- * @param {AbortSignal} signal
- * @returns {Promise<boolean>} false if the signal aborted first
- */
-export async function waitUntilApplied(range, signal) {
-  const { run, hosts } = await practiceHosts(range);
-  const ready = '[ -n "$(docker ps -q -f label=raftyard.registrar)" ]; ! ls /run/raftyard-*.lock';
-  while (!signal.aborted) {
-    const results = await Promise.all(hosts.map((host) => run(host, ready).catch(() => ({ code: 1 }))));
-    if (results.every(({ code }) => code === 0)) return true;
-    await sleep(2000, undefined, { signal }).catch(() => undefined);
-  }
-  return false;
-}
+/** Waits until a container reaches every instance of a service by its name. @param {Hosts} hosts */
+export const answers = ({ run, image }, service) =>
+  exampleService(run, { url: urlOf(service) }, image).reaches(CALLER, service.hosts);
 
-/**
- * Starts the web containers and requests them by name from the third host. Then one fails its check, leaves the answers, and recovers.
- * @throws {Stop} if a container does not start, or the answers are not the expected ones
- */
-export async function showContainers(range) {
-  const { run, hosts } = await practiceHosts(range);
-  const { REGISTRAR_IMAGE } = await import('../../dist/shared/capabilities/registrar/desired/image.js');
-  const { containerExample } = await import('../../dist/shared/capabilities/registrar/labels/example.js');
-  const example = containerExample();
-  const mustRun = async (host, script) => {
-    const { code, output } = await run(host, script);
-    if (code !== 0) throw new Stop(`A command on ${host} failed: ${output}`);
-    return output;
-  };
-  const service = exampleService(mustRun, example, REGISTRAR_IMAGE);
-  const [first, second, client] = hosts;
-  const request = async (...answering) => {
-    await service.reaches(client, answering).catch((error) => Promise.reject(new Stop(error.message)));
-    console.log(`${client}: a container requests ${example.url}, and reaches ${answering.join(' and ')}`);
-  };
-  for (const host of [first, second]) {
-    console.log(`${host}: ${example.run.replace(/\S+$/, '…')}`);
-    await service.start(host);
-  }
-  await request(first, second);
-  console.log(`${second}: its instance now answers with status 500, and fails its check`);
-  await service.toggleHealth(second);
-  await request(first);
-  console.log(`${second}: its instance recovers`);
-  await service.toggleHealth(second);
-  await request(first, second);
+/** Starts the containers, waits until their names answer, and then makes the mailer crash. @param {Hosts} hosts */
+export async function startShop(hosts) {
+  const { run, image } = hosts;
+  await Promise.all(
+    [...SERVICES, UNLABELED].flatMap((service) =>
+      service.hosts.map((host) => run(host, replacement(service, host, image, 'v1'))),
+    ),
+  );
+  await Promise.all(SERVICES.map((service) => answers(hosts, service)));
+  // A signal from `docker kill` would count as a deliberate stop.
+  await run(
+    MAILER.hosts[0],
+    `curl -fsS http://127.0.0.1:${MAILER.port}/crash; docker wait ${containerOf(MAILER)}`,
+  );
 }

@@ -1,69 +1,56 @@
-/** Drives the main workflow in the window (apply, watch, Consul's UI) and takes a screenshot of each step. */
+/** Takes the demo's steps in the window (see the crash, start the container, open Consul's UI), and a screenshot of each. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { _electron } from 'playwright';
 import { consulUi, pictureOfWindow } from './pictures.mjs';
-import { root, Stop } from './run.mjs';
 
-const APPLY_MS = 5 * 60_000;
-const WAIT_MS = 60_000;
+const WAIT_MS = 120_000;
+
+/**
+ * Waits until the graph shows the demo's containers and the round-trip times.
+ * @param {import('playwright').Page} page
+ * @returns the button that starts the crashed container
+ */
+export async function shopOnGraph(page) {
+  const canvas = page.getByTestId('canvas');
+  const start = canvas.getByRole('button', { name: /^(Start|启动)/ });
+  await start.waitFor();
+  await canvas.getByText(/^(private|私有)$/).waitFor();
+  await canvas.getByText('redis').waitFor();
+  // Serf needs time to compute network coordinates.
+  await canvas.getByText(/\d ms/).first().waitFor();
+  return start;
+}
 
 /**
  * @param {object} options
  * @param {string} options.executable Electron
+ * @param {string[]} options.args its arguments, which open the app on the demo's graph
  * @param {Record<string, string>} options.env added to the environment
- * @param {string} options.file the topology
  * @param {string} options.folder where pictures go
- * @param {(line: string) => void} options.say
- * @param {() => Promise<void>} options.startContainers starts a container of the service hello on node1 and node2
- * @throws {Stop} when the cluster does not come up
  */
-export async function film({ executable, env, file, folder, say, startContainers }) {
+export async function film({ executable, args, env, folder }) {
   mkdirSync(folder, { recursive: true });
-  const flags = process.platform === 'linux' && process.getuid?.() === 0 ? ['--no-sandbox'] : [];
-  const app = await _electron.launch({
-    executablePath: executable,
-    args: [...flags, root, file, '--apply'],
-    env: { ...process.env, ...env },
-  });
-  const shoot = async (page, name) => {
-    await page.screenshot({ path: join(folder, `${name}.png`) });
-    say(`  ${name}.png`);
+  const app = await _electron.launch({ executablePath: executable, args, env: { ...process.env, ...env } });
+  const shoot = async (name) => {
+    await pictureOfWindow(app, join(folder, `${name}.png`));
+    console.log(`  ${name}.png`);
   };
   try {
-    const page = await app.firstWindow();
-    // The plan waits for its confirmations. On hosts that have the cluster already, it has none.
-    const boxes = page.getByRole('checkbox', { name: /I have read this|我已阅读/ });
-    await boxes.or(page.getByTestId('summary')).first().waitFor({ timeout: APPLY_MS });
-    if ((await boxes.count()) > 0) {
-      for (const box of await boxes.all()) await box.check();
-      await page.getByTestId('apply-button').click();
-    }
-    await page.getByTestId('summary').waitFor({ timeout: APPLY_MS });
-    await shoot(page, '1-applied');
-    const result = await page.getByTestId('summary').getAttribute('data-result');
-    if (result !== 'done') {
-      throw new Stop(`The cluster did not come up: ${await page.getByTestId('summary').textContent()}`);
-    }
-    // Absent if the cluster was up already.
-    for (const line of await page.getByTestId('time-to-quorum').allTextContents()) say(line);
+    const page = await app.firstWindow({ timeout: WAIT_MS });
+    page.setDefaultTimeout(WAIT_MS);
+    const start = await shopOnGraph(page);
+    await shoot('1-crashed');
+    await start.click();
     await page
-      .getByRole('navigation')
-      .getByRole('button', { name: /Topology|拓扑/ })
-      .click();
-    await page.getByTestId('health').filter({ hasText: 'leader' }).waitFor({ timeout: WAIT_MS });
-    await startContainers();
-    for (const node of ['node1', 'node2'])
-      await page
-        .getByTestId(`node-service-names-${node}`)
-        .filter({ hasText: 'hello' })
-        .waitFor({ timeout: WAIT_MS });
-    await shoot(page, '2-live');
+      .getByTestId('health')
+      .filter({ hasText: /^(Healthy|健康)/ })
+      .waitFor();
+    await shoot('2-repaired');
     await page.getByRole('navigation').getByRole('button', { name: 'Consul UI' }).click();
     const ui = await consulUi(app);
     await ui.getByText('consul', { exact: true }).first().waitFor({ timeout: WAIT_MS });
-    await pictureOfWindow(app, join(folder, '3-consul-ui.png'));
-    say('  3-consul-ui.png');
+    await shoot('3-consul-ui');
   } finally {
     await app.close();
   }

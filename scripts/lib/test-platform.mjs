@@ -68,6 +68,7 @@ const POSIX = [
   'range/given',
   'range/sockets',
   'renderer/stores/file',
+  'scripts/demo',
   'shell/quote',
   'store/files',
   'store/known-hosts',

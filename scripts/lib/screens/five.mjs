@@ -22,19 +22,6 @@ async function shopOn(hosts) {
   return topology;
 }
 
-/** Three running servers, for the README. */
-export async function healthy(ui, shoot, hosts) {
-  await ui.open(await shopOn(hosts));
-  await ui.plan();
-  await ui.apply();
-  await ui.part('summary').waitFor();
-  await ui.menu('view-topology');
-  await ui.part('tab-problems').click();
-  await ui.page.getByRole('button', { name: /^(Hide panel|隐藏面板)$/ }).click();
-  await showNode(ui);
-  await shoot('live', () => ui.showInspector());
-}
-
 async function showNode(ui) {
   // Serf needs time to compute network coordinates.
   await ui.part('canvas').getByText(/\d ms/).first().waitFor();

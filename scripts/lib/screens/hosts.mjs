@@ -37,6 +37,7 @@ export async function startHosts(count, home, consul) {
       const exec = await machine.exec({ Cmd: ['sh', '-ec', script], AttachStdout: true, Tty: true });
       const said = await text(await exec.start({ Tty: true }));
       if ((await exec.inspect()).ExitCode !== 0) throw new Stop(`${script} failed on ${container}: ${said}`);
+      return said;
     };
     await trust(address);
     const entry = { address, ssh: { user: 'root', identity, agent: false } };

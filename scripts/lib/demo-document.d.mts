@@ -1,0 +1,4 @@
+export function onPracticeHosts(
+  text: string,
+  practice: { readonly id: string; readonly hosts: readonly object[] },
+): string;

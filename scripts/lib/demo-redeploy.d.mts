@@ -1,0 +1,1 @@
+export function visitor(url: string): string;
