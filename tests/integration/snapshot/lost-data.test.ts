@@ -261,6 +261,8 @@ describe('a server without ACLs whose raft directory is deleted', () => {
     const newest = await cluster.newestOnHosts();
     await cluster.deleteRaft();
     await cluster.advice();
+    const muting = await cluster.computer.unlocked('mute', cluster.computer.file, '--yes');
+    expect(muting).toMatchObject({ code: 1, text: expect.stringMatching(/mutes were not changed.*data/) });
     await cluster.saveHere();
     const [restore = ''] = await cluster.advice();
     expect(restore).toBe(`snapshot restore FILE ${newest}`);
