@@ -7,7 +7,9 @@ import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { changeCount, planApply } from '../../../src/shared/plan/index.js';
+import { requestOf } from '../../../src/shared/plan/request/index.js';
 import { changesHost } from '../../../src/shared/plan/step-kinds.js';
+import { english } from '../../../src/shared/text/index.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { withFormerImage } from '../plan/recorded.js';
@@ -70,6 +72,9 @@ describe.each(VERSIONS)('a cluster deployed by %s', (version) => {
       const { topology } = cluster;
       const changes = plan.steps.filter(changesHost);
       expect(changes.filter((step) => !updatesProgram(topology, step))).toEqual([]);
+      const { title, more } = requestOf({ topology, facts: cluster.facts, plan }, 'apply');
+      if (changes.some(({ action }) => action.kind === 'api-guard'))
+        expect([title, ...more].map(english).join()).toMatch(/Set the private ports|Block API access/);
       for (const { name } of topology.hosts) {
         const kinds = changes.flatMap(({ host, action }) =>
           host === name && action.kind !== 'file' ? action.kind : [],

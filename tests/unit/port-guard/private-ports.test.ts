@@ -8,6 +8,8 @@ import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { PrivatePortFacts, Tunnel } from '../../../src/shared/plan/capability-data/port-guard.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, planApply } from '../../../src/shared/plan/index.js';
+import { requestOf } from '../../../src/shared/plan/request/index.js';
+import { issuesToShow } from '../../../src/shared/plan/request/notes.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
 import { readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
@@ -171,6 +173,28 @@ describe('in a plan', () => {
     expect(stepsOfKind(plan, 'container-replace', 'container-restart')).toEqual([]);
   });
 
+  it.each<[string, Topology, string, number]>([
+    [
+      'the user has just listed it',
+      open,
+      'Only the cluster’s hosts and their containers will reach redis (6379)',
+      0,
+    ],
+    [
+      'the user has changed something else',
+      { ...closed, prometheus: true },
+      'Turn off metrics for Prometheus',
+      3,
+    ],
+  ])('say what becomes private in the title or in warnings, if %s', (_, revision, title, warnings) => {
+    const facts = withGuard(deployed(open), REDIS);
+    const plan = planApply(closed, facts);
+    const request = requestOf({ topology: closed, facts, plan, applied: revision }, 'apply');
+    expect(english(request.title)).toBe(title);
+    expect(issuesToShow(plan, request).filter(({ code }) => code === 'private-ports')).toHaveLength(warnings);
+    expect(plan.issues.filter(({ code }) => code === 'private-ports')).toHaveLength(3);
+  });
+
   it('name what changes', () => {
     const [step] = stepsOfKind(
       planApply({ ...open, privatePorts: ['consul', '5432'] }, applied()),
@@ -308,9 +332,14 @@ describe('in a plan', () => {
       expect(issuesOf(planApply(topology, having(had)))).toEqual(expected);
     });
 
+    it('are described as they are before the step', () => {
+      const [step] = stepsOfKind(planApply(admitting(backup), applied()), 'api-guard');
+      expect(english(step?.before ?? '')).toBe('port 6379 is not open to 192.0.2.50 yet');
+    });
+
     it('are named by drift', () => {
       const [step] = stepsOfKind(planApply(closed, withChangedScript(having(backup))), 'api-guard');
-      expect(english(step?.before ?? '')).toBe('still admitted: 192.0.2.50 (6379)');
+      expect(english(step?.before ?? '')).toBe('port 6379 is still open to 192.0.2.50');
     });
 
     it('are in the exports', () => {

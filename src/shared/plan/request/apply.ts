@@ -12,6 +12,7 @@ import { changesHost, traitsOf } from '../step-kinds.js';
 import type { Step } from '../types.js';
 import { servicePurposes, settingText } from './edits.js';
 import { membershipOf } from './membership.js';
+import { closingPurpose } from './private-ports.js';
 import { aboutAgents, hostsNamed, nodesOf, ofKind } from './steps.js';
 import type { Planned, PlanRequest, Purpose } from './types.js';
 
@@ -31,7 +32,9 @@ function settingPurposes({ topology, applied, plan }: Planned, edits: readonly P
   for (const { target, subject } of edits)
     if (target.type === 'setting' && applied !== undefined && !texts.has(target.key))
       texts.set(target.key, settingText(target.key, subject, applied, topology));
-  return [...texts.values()].map((text) => ({ text }));
+  return [...texts].map(
+    ([key, text]) => (key === 'privatePorts' ? closingPurpose(plan) : undefined) ?? { text },
+  );
 }
 
 const isRestart = ({ action }: Step): boolean =>
@@ -43,12 +46,18 @@ const isRenewal = ({ action }: Step): boolean =>
 const isOfCaRounds = ({ action: { kind } }: Step): boolean =>
   kind === 'agent-reload' || kind === 'container-restart' || kind === 'connect-ca';
 
+/** Other changes often imply these steps. On their own, they are the update of a program that runs on the host. */
+const updatesProgram = ({ action: { kind } }: Step): boolean =>
+  kind === 'api-guard' || kind === 'snapshot-timer';
+
 /** Describes steps that nothing explains. Minor ones are named only if the plan has no other purpose. */
 function repairs(steps: readonly Step[], alone: boolean): Purpose[] {
   const titles = (some: readonly Step[]): Purpose[] =>
     groupsOf(some).map(({ title }) => ({ text: typeof title === 'string' ? msg`${title}` : title }));
-  const main = steps.filter((step) => (traitsOf(step).historyRank ?? 5) <= 3);
-  if (main.length > 0 || !alone) return titles(main);
+  const isMain = (step: Step): boolean => (traitsOf(step).historyRank ?? 5) <= 3;
+  const main = steps.filter(isMain);
+  if (!alone) return titles(main);
+  if (main.length > 0) return titles(steps.filter((step) => isMain(step) || updatesProgram(step)));
   const rules = [...ofKind(steps, 'firewall-open'), ...ofKind(steps, 'firewall-close')];
   const files = [...ofKind(steps, 'file'), ...ofKind(steps, 'secret-file'), ...ofKind(steps, 'file-remove')];
   const named = new Set<Step>([...rules, ...files]);

@@ -118,6 +118,7 @@ export function requestOf(planned: Planned, operation: PlannedOperation): PlanRe
     connected: purposes.flatMap(({ application }) =>
       application?.connects === true ? application.name : [],
     ),
+    stated: purposes.slice(0, MAX_IN_TITLE).flatMap(({ states }) => states ?? []),
     ...picture,
   };
 }

@@ -14,6 +14,7 @@ export function issuesToShow({ issues }: Plan, request: PlanRequest): readonly P
   return issues.filter(
     ({ code, severity }) =>
       code !== 'lock' &&
+      request.stated?.includes(code) !== true &&
       // The summary of the run has these notes, when the user can act on them.
       !(code === 'not-replaced' && severity === 'note') &&
       (choosesVersion || (code !== 'version-support' && code !== 'version-untried')),

@@ -2,6 +2,7 @@
 import type { Message, Text } from '../../text/index.js';
 import type { Role, Topology } from '../../topology/types.js';
 import type { Facts } from '../facts.js';
+import type { IssueCode } from '../issue-codes.js';
 import type { Plan, Step } from '../types.js';
 
 export interface PlanRequest {
@@ -15,6 +16,8 @@ export interface PlanRequest {
   readonly scope: Message;
   /** Applications that get access or a new token, so that their containers must be created with it. */
   readonly connected: readonly string[];
+  /** Codes of the warnings that the title states, because the user asked for what they announce. */
+  readonly stated?: readonly IssueCode[];
   /** All nodes; absent unless one is added, removed or moved, or changes its role. */
   readonly nodes?: { readonly before: readonly PlannedNode[]; readonly after: readonly PlannedNode[] };
 }
@@ -42,5 +45,7 @@ export interface Purpose {
   readonly count?: number;
   /** Steps that need no other description. */
   readonly steps?: readonly Step[];
+  /** The code of the warnings that its text states. */
+  readonly states?: IssueCode;
   readonly application?: { readonly name: string; readonly connects: boolean };
 }

@@ -15,13 +15,20 @@ const portsOf = (rules: GuardSettings['private']): string[] => [
   ...(rules?.ports ?? []),
 ];
 
-const sourcesOf = (rules: GuardSettings['private']): string[] => [
-  ...(rules?.admitted ?? []),
-  ...(rules?.openings ?? []).flatMap(({ port, from }) => from.map((one) => `${one} (${port})`)),
-];
-
 const without = (all: readonly string[], others: readonly string[]): string[] =>
   all.filter((one) => !others.includes(one));
+
+/** Returns a sentence for each port that some rules open to machines that the others do not. */
+const openedBeyond = (
+  some: GuardSettings['private'],
+  others: GuardSettings['private'],
+  say: (port: string, from: readonly string[]) => Message,
+): Message[] =>
+  (some?.openings ?? []).flatMap(({ port, from }) => {
+    const shared = (others?.openings ?? []).flatMap((other) => (other.port === port ? other.from : []));
+    const only = without(from, shared);
+    return only.length === 0 ? [] : say(port, only);
+  });
 
 const named = (values: readonly string[], say: (list: ReturnType<typeof firstOf>) => Message): Message[] =>
   values.length === 0 ? [] : [say(firstOf(values))];
@@ -46,12 +53,14 @@ export function differenceOf(
   ifNone = effectOf(had),
 ): Message {
   const [from, to] = [portsOf(had.private), portsOf(wanted.private)];
-  const [admits, willAdmit] = [sourcesOf(had.private), sourcesOf(wanted.private)];
+  const [admits, willAdmit] = [had.private?.admitted ?? [], wanted.private?.admitted ?? []];
   const parts = [
     named(subtractPorts(to, from), (ports) => msg`not private: ${ports}`),
     named(subtractPorts(from, to), (ports) => msg`still private: ${ports}`),
-    named(without(willAdmit, admits), (addresses) => msg`not admitted: ${addresses}`),
+    named(without(willAdmit, admits), (addresses) => msg`not admitted yet: ${addresses}`),
     named(without(admits, willAdmit), (addresses) => msg`still admitted: ${addresses}`),
+    openedBeyond(wanted.private, had.private, (port, from) => msg`port ${port} is not open to ${from} yet`),
+    openedBeyond(had.private, wanted.private, (port, from) => msg`port ${port} is still open to ${from}`),
   ].flat();
   return parts.length === 0 ? ifNone : msg`${joinReasons(parts)}`;
 }
