@@ -64,6 +64,14 @@ function placesOf(
   return [...new Set(matching.map((step) => step[name] ?? step.host))];
 }
 
+/** Returns the hosts whose containers outlast the restart of Docker. The plan reports their live-restore in a note. */
+export const liveRestoreHosts = ({ issues }: Plan): ReadonlySet<string> =>
+  new Set(
+    issues.flatMap(({ code, severity, host = '' }) =>
+      code === 'engine-restart' && severity === 'note' ? [host] : [],
+    ),
+  );
+
 /** Returns the agents that a plan starts, restarts and stops, and the hosts where it restarts Docker with all containers. */
 export function interruptionsOf(plan: Plan) {
   const begun = placesOf(plan, does('create', 'start'), 'node');
@@ -79,12 +87,7 @@ export function interruptionsOf(plan: Plan) {
   );
   const replaced = placesOf(plan, does('recreate', 'restart'), 'node');
   const restarted = new Set([...replaced, ...begun.filter((name) => ended.has(name))]);
-  // With live-restore, which the plan reports in a note, containers are unaffected.
-  const kept = new Set(
-    plan.issues.flatMap(({ code, severity, host = '' }) =>
-      code === 'engine-restart' && severity === 'note' ? [host] : [],
-    ),
-  );
+  const kept = liveRestoreHosts(plan);
   return {
     started: begun.filter((name) => !restarted.has(name)),
     restarted: [...restarted],
@@ -94,7 +97,7 @@ export function interruptionsOf(plan: Plan) {
 }
 
 /** Returns the hosts whose Docker restarts, by whether that interrupts containers. */
-export function dockerRestartsOf(plan: Plan) {
+function dockerRestartsOf(plan: Plan) {
   const { docker } = interruptionsOf(plan);
   // A restart that interrupts nothing has no issue.
   const warned = new Set(
@@ -110,7 +113,7 @@ export function dockerRestartsOf(plan: Plan) {
 /**
  * Returns what a plan starts, what it interrupts, what cannot be undone, and how long it took last time.
  * @param lastMs duration of the last run with the same purpose; undefined if unknown
- * @param hasHostLines the caller itself says which agents start, and where Docker restarts
+ * @param hasHostLines the caller itself says what starts, restarts and stops on each host
  */
 export function outlineOf(plan: Plan, lastMs?: number, hasHostLines = false): readonly OutlineLine[] {
   const { steps, issues } = plan;
@@ -145,11 +148,11 @@ export function outlineOf(plan: Plan, lastMs?: number, hasHostLines = false): re
       msg`Downloads the last copies of the data from ${nameList(copied)} before it deletes their snapshots.`,
     ),
     ...hostLine(started, msg`Starts ${byRole ? agentsByRole(created) : agentsNamed(started)}.`),
-    ...line(restarted, msg`Restarts ${agentsNamed(restarted)}.`),
-    ...line(stopped, msg`Stops ${agentsNamed(stopped)}.`),
+    ...hostLine(restarted, msg`Restarts ${agentsNamed(restarted)}.`),
+    ...hostLine(stopped, msg`Stops ${agentsNamed(stopped)}.`),
     ...hostLine(inUse, msg`Restarts Docker, with all its containers, on ${nameList(inUse)}.`),
     ...hostLine(idle, msg`Restarts Docker on ${nameList(idle)}, where no container runs yet.`),
-    ...line(open, msg`Turns the firewall off on ${nameList(open)}.`),
+    ...hostLine(open, msg`Turns the firewall off on ${nameList(open)}.`),
     ...line(wiped, msg`Deletes the data of ${agentsNamed(wiped)}: this cannot be undone.`, true),
     ...old.map(({ host = '', node = '' }) =>
       emptied.includes(host)

@@ -24,7 +24,10 @@ more.describe('a cluster without service discovery', () => {
     await page.getByTestId('containers').locator(action).waitFor();
     await main.show('Overview');
     await overview.button('Set up service discovery…').click();
-    await plan.issue('registrar-socket').waitFor({ timeout: 180_000 });
+    await page
+      .getByTestId('permissions')
+      .getByText('registrar gets root access')
+      .waitFor({ timeout: 180_000 });
     expect(await plan.apply()).toBe('done');
 
     await main.show('Overview');

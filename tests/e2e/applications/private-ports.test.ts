@@ -57,7 +57,7 @@ more.describe('on rented servers', () => {
     await main.show('Services');
     await services.tab('Containers');
     await reach.getByTestId('keep-private').click();
-    await plan.issue('private-ports').waitFor({ timeout: 120_000 });
+    await plan.heading.getByText('will reach cache (6379)').waitFor({ timeout: 120_000 });
     expect(await plan.apply()).toBe('done');
     await main.show('Services');
     await services.tab('Containers');
@@ -118,7 +118,7 @@ more.describe('on rented servers', () => {
     expect(await shown('7000/tcp')).toEqual(['network', 0]);
     expect(await page.getByTestId('container-dual').textContent()).toContain('its own address on lan');
     await port('6379/tcp').getByTestId('keep-private').click();
-    await plan.issue('private-ports').waitFor({ timeout: 120_000 });
+    await plan.heading.getByText('will reach redis (6379)').waitFor({ timeout: 120_000 });
     expect(await plan.apply()).toBe('done');
     await main.show('Services');
     await services.tab('Containers');

@@ -68,7 +68,7 @@ it('reaches a service on the default cluster with at most 10 clicks, one paste a
   expect(await page.getByRole('checkbox').count()).toBe(1);
   // Like many rented servers, these hosts have no firewall. Consul's ports are private all the same.
   expect(await page.locator('li[data-severity="warning"]').allTextContents()).toEqual([]);
-  const busyLine = page.getByTestId('host-lines').getByRole('listitem').filter({ hasText: 'docker03' });
+  const busyLine = plan.line('docker03');
   await busyLine.getByText('keeps running; its containers need --dns').waitFor();
 
   // This detour uses the keyboard, because it is not among the clicks that a user needs.

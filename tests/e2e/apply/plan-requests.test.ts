@@ -54,6 +54,8 @@ it('draws the removal of a node, and discards it', async ({ page, main, canvas, 
   await page.keyboard.press('Delete');
   await plan.make();
   expect(await plan.heading.textContent()).toBe('Remove node3 from the cluster');
+  await plan.line('docker03').getByText('its Consul data is deleted').waitFor();
+  await plan.unfold();
   await page.getByRole('figure', { name: 'Before' }).getByText('Removed').waitFor();
   await main.button('1 pending change').click();
   await page.getByRole('button', { name: 'Discard: Client node3' }).click();

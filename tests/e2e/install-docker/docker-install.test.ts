@@ -30,7 +30,7 @@ it.runIf(more.MORE)(
     expect(await plan.applyButton.isDisabled()).toBe(true);
     await plan.confirmAll();
     await plan.applyButton.click();
-    await page.getByTestId('host-lines').getByText('server').first().waitFor({ timeout: 300_000 });
+    await page.getByTestId('host-lines').getByText('a server starts').first().waitFor({ timeout: 300_000 });
     expect(await page.getByTestId('summary').count()).toBe(0);
     expect(await plan.apply()).toBe('done');
   },

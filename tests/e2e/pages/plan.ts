@@ -18,6 +18,11 @@ export class PlanPage extends Screen {
     return this.page.getByTestId('plan-counts');
   }
 
+  /** The line that says what happens to a host. */
+  line(host: string): Locator {
+    return this.page.getByTestId('host-lines').getByRole('listitem').filter({ hasText: host });
+  }
+
   /** The steps: those of all hosts, or of the chosen one. */
   get steps(): Locator {
     return this.page.getByTestId('steps');
@@ -28,7 +33,7 @@ export class PlanPage extends Screen {
     return this.page.getByTestId(`lane-${host}`);
   }
 
-  /** Opens the steps of a new cluster's plan. @throws with the displayed page if the plan has none */
+  /** Opens the steps of the plan. @throws with the displayed page if the plan has none */
   async unfold(): Promise<void> {
     const details = this.page.getByTestId('plan-details');
     if ((await details.count()) === 0)

@@ -62,7 +62,7 @@ it.runIf(more.MORE)(
     await dialog.getByText('this passphrase protected the exposed secrets').waitFor();
     await next.click();
     await questions.passphrase(NEW, { isNew: true });
-    const revocation = page.getByText('Revoke the privileged tokens, and those that you chose').first();
+    const revocation = page.getByTestId('host-lines').getByText('ACL tokens are revoked').first();
     await revocation.waitFor({ timeout: 60_000 });
 
     // Leaving discards the plan, but the replacement has begun.

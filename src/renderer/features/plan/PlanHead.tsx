@@ -12,7 +12,7 @@ import { useDocument } from '../../stores/document.js';
 import { canApply, isDestructive, isPending, issueKey, unconfirmed, useRun } from '../../stores/run.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { RehearsalReport, TwinDialog } from '../../ui/Twin.js';
-import { isDetail, isFirstPlan } from './first-plan.js';
+import { permissionsOf } from './attention.js';
 import { MAX_BUTTONS } from './HostFilter.js';
 import styles from './head.module.css';
 import { issueGroups } from './issue-groups.js';
@@ -54,9 +54,9 @@ export function PlanHead({ view, onDiscard }: { readonly view: PlanView; onDisca
   const isSettling = applying && laneState(view.plan.steps, run.steps) === 'done';
   const missing = new Set(unconfirmed(run).map(issueKey));
   const openGroups = issueGroups(view).filter((group) => group.some((one) => missing.has(issueKey(one))));
-  // The permissions of a new cluster share one checkbox.
+  // The permissions share one checkbox.
   const open = new Set(
-    openGroups.map(([issue]) => (isFirstPlan(view) && isDetail(issue) ? 'permissions' : issue)),
+    openGroups.map(([issue]) => (permissionsOf(view.plan).includes(issue) ? 'permissions' : issue)),
   ).size;
   const waiting = !applying && run.summary === null;
   return (

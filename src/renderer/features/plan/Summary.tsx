@@ -5,6 +5,7 @@ import { firstService } from '../../../shared/capabilities/registrar/labels/firs
 import type { ErrorEnvelope } from '../../../shared/errors.js';
 import type { PlanView } from '../../../shared/ipc/index.js';
 import { repeatedIssue } from '../../../shared/plan/issue-text.js';
+import { isNewCluster } from '../../../shared/plan/request/notes.js';
 import { applicationWarnings, verifiedLine } from '../../../shared/run/applications.js';
 import { causesOf, hostStates, NOT_STARTED, RETRY_HINT } from '../../../shared/run/causes.js';
 import type { ApplySummary } from '../../../shared/run/types.js';
@@ -19,7 +20,6 @@ import { ActionButton } from '../../ui/buttons.js';
 import { HintButtons } from '../../ui/HintButtons.js';
 import { ErrorNote } from '../../ui/parts.js';
 import { withCode } from '../../ui/with-code.js';
-import { isFirstPlan } from './first-plan.js';
 import { ImageAlternatives } from './Issues.js';
 import { NextSteps } from './NextSteps.js';
 import styles from './plan.module.css';
@@ -64,7 +64,9 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
   const regressions = [...new Set(summary.applications?.regressions.map(({ id }) => id))];
   const topology = useDocument(validTopology);
   const commands =
-    good && topology && isFirstPlan(view) ? firstService(topology, optInHostsOf(plan), view.examplePort) : [];
+    good && topology && isNewCluster(view.request)
+      ? firstService(topology, optInHostsOf(plan), view.examplePort)
+      : [];
   const example = useExample(commands.length > 0 ? topology : undefined);
   // The commands already show how a container opts in.
   const notes = summary.notes?.filter(

@@ -3,8 +3,9 @@ import { ListChecks } from 'lucide-react';
 import { type ReactNode, useEffect, useMemo, useRef } from 'react';
 import type { PlanView } from '../../../shared/ipc/index.js';
 import { blockingIssues, isConverged, nothingPlanned, outlineOf } from '../../../shared/plan/index.js';
+import type { OutlineLine } from '../../../shared/plan/outline.js';
 import { groupIssues } from '../../../shared/plan/request/notes.js';
-import type { Plan, PlanIssue } from '../../../shared/plan/types.js';
+import type { Plan } from '../../../shared/plan/types.js';
 import { msg, plural } from '../../../shared/text/index.js';
 import { runCommand } from '../../commands/commands.js';
 import { checkHosts } from '../../commands/pages.js';
@@ -19,17 +20,18 @@ import { InvalidDocument } from '../../ui/InvalidDocument.js';
 import { EmptyState } from '../../ui/parts.js';
 import { RehearsalReport } from '../../ui/Twin.js';
 import { NeedsAdoption } from '../../ui/Unavailable.js';
-import { BeforeAfter } from './BeforeAfter.js';
+import { isDetail } from './attention.js';
 import { Checks } from './Checks.js';
-import { FoldedSteps, HostLines, Permissions } from './FirstPlan.js';
-import { isDetail, isFirstPlan } from './first-plan.js';
+import { FoldedSteps } from './FoldedSteps.js';
+import { HostLines } from './HostLines.js';
+import { riskNotes } from './host-lines.js';
 import { Issues } from './Issues.js';
 import { Limit } from './Limit.js';
+import { Permissions } from './Permissions.js';
 import { OpenPlanButton } from './PlanFile.js';
 import { PlanHead } from './PlanHead.js';
 import styles from './plan.module.css';
 import { SnapshotChoice } from './SnapshotChoice.js';
-import { StepList } from './StepList.js';
 import { RunError, Summary } from './Summary.js';
 import { UpgradeSection } from './Upgrade.js';
 import { isPlainApply } from './without-hosts.js';
@@ -68,11 +70,6 @@ export function PlanPage() {
     );
   if (view === null && checks === null && error === null && upgrade === null && phase === 'idle')
     return <Nothing />;
-  const isFirst = view !== null && isFirstPlan(view);
-  // Beside the steps, warnings and notes cannot push them off the screen.
-  const hasAside = view !== null && summary === null && view.applicable && view.changes > 0;
-  const isBesideSteps = (issue: PlanIssue): boolean =>
-    isFirst ? isDetail(issue) : hasAside && ['warning', 'note'].includes(issue.severity);
   return (
     <div className={styles.page} ref={top} tabIndex={-1}>
       {outdated && phase === 'idle' && (
@@ -97,13 +94,13 @@ export function PlanPage() {
         <section aria-label={say(msg`Plan`)}>
           <PlanHead view={view} onDiscard={discard} />
           {summary !== null && <Summary summary={summary} view={view} />}
-          {summary === null && isFirst && <HostLines plan={view.plan} />}
-          {summary === null &&
-            phase !== 'applying' &&
-            !isFirst &&
-            view.applicable &&
-            view.request.nodes !== undefined && <BeforeAfter {...view.request.nodes} />}
-          {summary === null && view.applicable && <Outline view={view} />}
+          {summary === null && view.applicable && (
+            <>
+              <Lines lines={furtherPurposes(view)} testId="plan-purposes" />
+              <HostLines plan={view.plan} />
+              <Risks view={view} />
+            </>
+          )}
           {canApply(run, text) && <SavedFirst />}
           {canApply(run, text) && view.document !== undefined && view.changes === 0 && (
             <p className="muted">
@@ -128,21 +125,14 @@ export function PlanPage() {
           {summary === null && run.rehearsal?.plan === view.plan.id && (
             <RehearsalReport report={run.rehearsal} />
           )}
-          {summary === null && isFirst && <Permissions plan={view.plan} />}
-          {summary === null && <Issues view={view} only={(issue) => !isBesideSteps(issue)} />}
+          {summary === null && view.applicable && <Permissions plan={view.plan} />}
+          {summary === null && <Issues view={view} only={(issue) => !isDetail(issue, view)} />}
           {((view.changes === 0 && !isPending(run) && !view.closesWork) ||
             (summary === null && blockingIssues(view.plan).length > 0)) && (
             <WithoutChanges plan={view.plan} />
           )}
           {summary === null && phase !== 'applying' && isPlainApply(view, run.options) && <Limit />}
-          {isFirst ? (
-            <FoldedSteps view={view} />
-          ) : (
-            <div className={styles.columns}>
-              {view.plan.steps.length > 0 && <StepList key={view.plan.id} plan={view.plan} />}
-              {hasAside && <Issues view={view} only={isBesideSteps} isAside />}
-            </div>
-          )}
+          <FoldedSteps key={view.plan.id} view={view} />
         </section>
       )}
       {checks !== null && checks.length > 0 && phase !== 'applying' && (
@@ -188,19 +178,21 @@ function WithoutChanges({ plan }: { readonly plan: Plan }) {
 
 const MAX_MORE = 10;
 
-/** Lists what the heading has no room for, what the plan interrupts, and what cannot be undone. */
-function Outline({ view }: { readonly view: PlanView }) {
+/** Returns what the heading has no room for. */
+const furtherPurposes = ({ request }: PlanView): OutlineLine[] =>
+  request.more.slice(0, MAX_MORE).map((text) => ({ text: msg`${text}.`, lasting: false }));
+
+/** Lists what the risky steps warn about, and what cannot be undone. */
+function Risks({ view }: { readonly view: PlanView }) {
+  const lines = useMemo(() => [...riskNotes(view.plan), ...outlineOf(view.plan, view.lastMs, true)], [view]);
+  return <Lines lines={lines} testId="plan-outline" />;
+}
+
+function Lines({ lines, testId }: { readonly lines: readonly OutlineLine[]; readonly testId: string }) {
   const say = useSay();
-  const lines = useMemo(
-    () => [
-      ...view.request.more.slice(0, MAX_MORE).map((text) => ({ text: msg`${text}.`, lasting: false })),
-      ...outlineOf(view.plan, view.lastMs, isFirstPlan(view)),
-    ],
-    [view],
-  );
   if (lines.length === 0) return null;
   return (
-    <ul className={styles.outline} data-testid="plan-outline">
+    <ul className={styles.outline} data-testid={testId}>
       {lines.map(({ text, lasting }, index) => (
         <li key={index} data-lasting={lasting}>
           {say(text)}
