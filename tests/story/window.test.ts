@@ -58,7 +58,7 @@ describe('the lifecycle of a cluster in the app', () => {
     canvas,
   }) => {
     await main.show('Topology');
-    await main.health.filter({ hasText: /Healthy · leader node/ }).waitFor({ timeout: 30_000 });
+    await main.health.filter({ hasText: /Healthy · leader docker/ }).waitFor({ timeout: 30_000 });
     for (const name of ['node1', 'node2', 'node3'])
       await canvas
         .status(name)
@@ -70,9 +70,9 @@ describe('the lifecycle of a cluster in the app', () => {
 
   it('shows a killed leader, its successor, and its return', async ({ page, main, canvas }) => {
     const topology = await rangeDocument();
-    const leader = /leader (node[123])/.exec((await main.health.textContent()) ?? '')?.[1] ?? '';
-    const host = topology.datacenters[0]?.nodes.find((node) => node.name === leader);
-    if (host === undefined) throw new Error(`no node ${leader}`);
+    const leader = /leader (docker0[123])/.exec((await main.health.textContent()) ?? '')?.[1] ?? '';
+    const host = topology.datacenters[0]?.nodes.find((node) => node.host === leader);
+    if (host === undefined) throw new Error(`no node on ${leader}`);
     await page.getByRole('tab', { name: 'Events' }).click();
     await rootScript(
       topology,
@@ -80,11 +80,11 @@ describe('the lifecycle of a cluster in the app', () => {
       `docker kill ${host.container}; docker update --restart=no ${host.container}`,
     );
     await canvas
-      .status(leader)
+      .status(host.name)
       .filter({ hasText: /Failed|Stopped/ })
       .waitFor({ timeout: 60_000 });
     await main.health
-      .filter({ hasText: /leader node/ })
+      .filter({ hasText: /leader docker/ })
       .filter({ hasNotText: leader })
       .or(main.health.filter({ hasText: /Degraded/ }))
       .first()
@@ -194,9 +194,9 @@ describe('the lifecycle of a cluster in the app', () => {
     await count('restore', 'restore-name', snapshot.getByRole('button', { name: 'Restore…' }));
     await dismiss();
     await count('upgrade', 'upgrade-start', overview.button('Upgrade…'), 'upgrade-show');
-    await count('restart an agent', 'confirm-operation', overview.button('Restart node2'));
+    await count('restart an agent', 'confirm-operation', overview.button('Restart Consul on docker02'));
     await dismiss();
-    await count('read its log', 'log-lines', overview.button('Logs of node2'));
+    await count('read its log', 'log-lines', overview.button('Logs of docker02'));
     const takeBack = async (): Promise<void> => {
       await page.getByTestId('discard-plan').click();
       await app.menu('undo');
@@ -235,9 +235,12 @@ describe('the lifecycle of a cluster in the app', () => {
     );
     await (await main.search('currency')).filter({ hasText: 'shop/checkout/currency' }).click();
     await page.getByTestId('kv-value').getByText('EUR').waitFor();
-    await (await main.search('reboot node3')).filter({ hasText: 'Restart node3' }).waitFor();
+    await (await main.search('reboot node3')).filter({ hasText: 'Restart Consul on docker03' }).waitFor();
     await page.keyboard.press('Enter');
-    await page.getByRole('dialog', { name: 'Restart node3' }).getByRole('button', { name: 'Cancel' }).click();
+    await page
+      .getByRole('dialog', { name: 'Restart Consul on docker03' })
+      .getByRole('button', { name: 'Cancel' })
+      .click();
   });
 
   it('exports the start scripts, as they are shown', async ({ app, page, main, exports }) => {

@@ -3,11 +3,12 @@ import { create } from 'zustand';
 import { type ErrorEnvelope, toEnvelope } from '../../shared/errors.js';
 import type { LiveNode, LiveState } from '../../shared/live/index.js';
 import { applicationWarnings, verifiedLine } from '../../shared/run/applications.js';
-import { type Message, msg } from '../../shared/text/index.js';
+import { type Message, msg, type Text } from '../../shared/text/index.js';
 import { has } from '../../shared/versions/index.js';
 import { call, newTask } from '../lib/ipc.js';
 import { can, offers } from '../stores/connection.js';
 import { useDocument } from '../stores/document.js';
+import { machineOf } from '../stores/machines.js';
 import { notify, notifyError, notifyWarning } from './notify.js';
 import { planNodeRestart, showLog } from './pages.js';
 
@@ -53,19 +54,22 @@ export const ACTION_LABELS: Readonly<Record<NodeAction, Message>> = {
   logs: msg`Logs`,
 };
 
-/** Returns the labels that include the node's name. */
-export const actionTitles = (node: string): Readonly<Record<NodeAction, Message>> => ({
-  start: msg`Start ${node}`,
-  stop: msg`Stop ${node}`,
-  restart: msg`Restart ${node}`,
-  transfer: msg`Transfer leadership from ${node}`,
-  logs: msg`Logs of ${node}`,
-});
+/** Returns the labels that include the node's host. They name Consul, because the host and its containers keep running. */
+export function actionTitles(node: string): Readonly<Record<NodeAction, Message>> {
+  const host = machineOf(node);
+  return {
+    start: msg`Start Consul on ${host}`,
+    stop: msg`Stop Consul on ${host}`,
+    restart: msg`Restart Consul on ${host}`,
+    transfer: msg`Transfer leadership from ${host}`,
+    logs: msg`Logs of ${host}`,
+  };
+}
 
-const doneLabels = (node: string) => ({
-  start: msg`${node} was started.`,
-  stop: msg`${node} was stopped.`,
-  restart: msg`${node} was restarted.`,
+const doneLabels = (host: string) => ({
+  start: msg`Consul was started on ${host}.`,
+  stop: msg`Consul was stopped on ${host}.`,
+  restart: msg`Consul was restarted on ${host}.`,
 });
 
 const nodesOf = (liveState: LiveState | null, datacenter: string): readonly LiveNode[] =>
@@ -93,7 +97,7 @@ function possibleActions(liveState: LiveState | null, name: NodeName): readonly 
 interface OfferedAction {
   readonly action: NodeAction;
   readonly label: Message;
-  /** The label with the node's name. */
+  /** The label with the node's host. */
   readonly title: Message;
   /** Runs the action, or opens its confirmation. */
   run(): void;
@@ -118,13 +122,13 @@ async function request({ datacenter, node }: NodeName, operation: NodeOperation,
   const task = newTask('operate');
   if (operation === 'transfer') {
     const { leader } = await call('live:transfer-leadership', { task, node });
-    return msg`${leader} is now the leader.`;
+    return msg`${machineOf(leader)} is now the leader.`;
   }
   const summary = await call('live:operate', { task, datacenter, node, operation, anyway });
   const verified = summary && verifiedLine(summary);
   if (verified !== undefined) notify(verified);
   for (const warning of summary === undefined ? [] : applicationWarnings(summary)) notifyWarning(warning);
-  return doneLabels(node)[operation];
+  return doneLabels(machineOf(node))[operation];
 }
 
 /**
@@ -167,8 +171,11 @@ declare module '../stores/ui.js' {
   }
 }
 
+const subjectOf = (node: string, service: string | undefined): Text =>
+  service === undefined ? machineOf(node) : msg`${service} on ${machineOf(node)}`;
+
 export function maintenanceTitle({ node, service }: MaintenanceTarget, on: boolean): Message {
-  const what = service === undefined ? node : msg`${service} on ${node}`;
+  const what = subjectOf(node, service);
   return on ? msg`Put ${what} into maintenance` : msg`Take ${what} out of maintenance`;
 }
 
@@ -184,6 +191,6 @@ export async function setMaintenance(
   const on = reason !== null;
   const of = service === undefined ? {} : { service };
   await call('live:maintenance', { task: newTask('maintenance'), node, ...of, on, reason: reason ?? '' });
-  const what = service === undefined ? node : msg`${service} on ${node}`;
+  const what = subjectOf(node, service);
   notify(on ? msg`${what} is in maintenance.` : msg`${what} is out of maintenance.`);
 }

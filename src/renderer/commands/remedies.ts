@@ -1,4 +1,4 @@
-/** The button of each remedy. Only starting agents or Docker and ending maintenance act immediately; the others open a plan, a dialog or a page. */
+/** The button of each remedy. Only the starts and ending maintenance act immediately; the others open a plan, a dialog or a page. */
 
 import type { LiveProblem, NodeRef, Remedy } from '../../shared/live/index.js';
 import { msg, namesOr } from '../../shared/text/index.js';
@@ -17,8 +17,9 @@ import { type HintButton, hintButton } from './hint-actions.js';
 import { addMutes, removeMutes } from './mute.js';
 import { operateNode, setMaintenance } from './nodes.js';
 import { attempt, notify, notifyError } from './notify.js';
-import { backUp, checkHosts, openService, openServicesTab, showLog } from './pages.js';
+import { backUp, checkHosts, openService, openServicesTab, showContainerLog, showLog } from './pages.js';
 import { KEEP_PRIVATE, keepPrivate } from './private-ports.js';
+import { startContainer } from './start-container.js';
 import { watch } from './watch.js';
 
 const STARTS_AT_ONCE = 8;
@@ -110,6 +111,13 @@ export function buttonOf(remedy: Remedy): HintButton | null {
         label: msg`Start Docker on ${namesOr(remedy.hosts, msg`${remedy.hosts.length} hosts`)}`,
         run: () => startDocker(remedy.hosts),
       };
+    case 'start-container': {
+      const { host, id, name } = remedy;
+      // Its dialog shows the progress.
+      return { label: msg`Start`, run: () => void startContainer({ host, id, name }) };
+    }
+    case 'container-log':
+      return { label: msg`Logs`, run: () => showContainerLog(remedy.host, remedy.name) };
     case 'end-maintenance':
       return { label: msg`End maintenance`, run: () => endMaintenance(remedy.node, remedy.service) };
     case 'keep-private':

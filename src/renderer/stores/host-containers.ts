@@ -20,7 +20,7 @@ const SETTLE_MS = 300;
 /** A flapping check must not cause reads back to back. */
 const REST_MS = 1500;
 
-const useListings = create<{ readonly listings: ReadonlyMap<string, Listing> }>(() => ({
+export const useListings = create<{ readonly listings: ReadonlyMap<string, Listing> }>(() => ({
   listings: new Map(),
 }));
 
@@ -31,7 +31,7 @@ let reading: 'no' | 'yes' | 'outdated' = 'no';
 let last = { endedAt: Number.NEGATIVE_INFINITY, facts: '' };
 /** Changes whenever the listings are dropped, so that an answer from before is dropped too. */
 let generation = 0;
-let isFollowing = false;
+let unfollow: (() => void) | undefined;
 
 /** Returns the node of each wanted host that is deployed. */
 function wantedNodes(): Map<string, LiveNode> {
@@ -81,7 +81,11 @@ function readIn(ms: number): void {
 }
 
 async function poll(): Promise<void> {
-  if (users.size === 0) return store([], []);
+  if (users.size === 0) {
+    unfollow?.();
+    unfollow = undefined;
+    return store([], []);
+  }
   if (!isInView()) return;
   const [nodes, began] = [wantedNodes(), generation];
   // The live view already knows that Docker cannot be queried on the others.
@@ -101,11 +105,9 @@ export function refreshHostContainers(): void {
   else reading = 'outdated';
 }
 
-/** Follows what decides when to read, from the first use on. */
-function follow(): void {
-  if (isFollowing) return;
-  isFollowing = true;
-  useLive.subscribe(({ watching, liveState }, before) => {
+/** Follows what decides when to read. Returns the function that ends this. */
+function follow(): () => void {
+  const stopLive = useLive.subscribe(({ watching, liveState }, before) => {
     if (liveState === before.liveState && watching === before.watching) return;
     if (!watching || liveState === null) {
       generation += 1;
@@ -122,13 +124,18 @@ function follow(): void {
     if (isInView() && !wasInView) refreshHostContainers();
     wasInView = isInView();
   };
-  useTabs.subscribe(onVisibility);
+  const stopTabs = useTabs.subscribe(onVisibility);
   document.addEventListener('visibilitychange', onVisibility);
+  return () => {
+    stopLive();
+    stopTabs();
+    document.removeEventListener('visibilitychange', onVisibility);
+  };
 }
 
 /** Includes a host in the poll. Returns the function that ends this. */
 function wantContainers(host: string): () => void {
-  follow();
+  unfollow ??= follow();
   const isNew = !users.has(host);
   users.set(host, (users.get(host) ?? 0) + 1);
   if (isNew && !useListings.getState().listings.has(host)) refreshHostContainers();

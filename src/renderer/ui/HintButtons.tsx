@@ -31,7 +31,14 @@ interface RemedyButtonsProps {
 }
 
 /** Remedies that only open a page, and so work during a run. */
-const NAVIGATION: ReadonlySet<Remedy['kind']> = new Set(['log', 'place', 'host', 'service', 'page']);
+const NAVIGATION: ReadonlySet<Remedy['kind']> = new Set([
+  'log',
+  'container-log',
+  'place',
+  'host',
+  'service',
+  'page',
+]);
 
 /** These repair nothing, so they are never emphasized. */
 const SILENCING: ReadonlySet<string> = new Set(['remedy-mute', 'remedy-dismiss']);

@@ -1,6 +1,6 @@
 import { useHosts } from '../stores/machines.js';
 
-/** Names a machine by its host. The node's name follows, because the canvas and Consul use it. */
+/** Names a machine by its host. The node's name follows, because the document and Consul use it. */
 export function Machine({ node }: { readonly node: string }) {
   const host = useHosts().get(node) ?? node;
   if (host === node) return node;
@@ -9,4 +9,10 @@ export function Machine({ node }: { readonly node: string }) {
       {host} <small className="muted">{node}</small>
     </span>
   );
+}
+
+/** Shows a node's name after a title that names its host, unless they are the same. */
+export function NodeNote({ node }: { readonly node: string }) {
+  const host = useHosts().get(node) ?? node;
+  return host !== node && <small className="muted">{node}</small>;
 }

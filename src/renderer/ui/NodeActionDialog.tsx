@@ -15,6 +15,7 @@ import { useSay } from '../i18n/index.js';
 import { useLive } from '../stores/live.js';
 import { ActionButton } from './buttons.js';
 import { Dialog } from './dialogs.js';
+import { NodeNote } from './Machine.js';
 import { ErrorNote } from './parts.js';
 import styles from './parts.module.css';
 
@@ -37,6 +38,7 @@ export function NodeActionDialog() {
       opened={confirming !== null}
       onClose={close}
       title={confirming === null ? '' : actionTitles(confirming.node)[confirming.operation]}
+      more={confirming !== null && <NodeNote node={confirming.node} />}
     >
       {confirming !== null && <Confirmation {...confirming} />}
     </Dialog>

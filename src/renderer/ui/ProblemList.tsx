@@ -2,6 +2,7 @@ import { ChevronDown, CircleAlert, FileText, Info, PencilLine, TriangleAlert } f
 import { type ReactNode, useState } from 'react';
 import { canRun } from '../../shared/availability.js';
 import type { ProblemRow } from '../../shared/doctor/overview.js';
+import { besideButtons } from '../../shared/live/container-advice.js';
 import { type LiveProblem, pendingSubject, type Remedy, suggestedBy } from '../../shared/live/index.js';
 import { ownRemedies } from '../../shared/live/remedies.js';
 import type { HostCheck } from '../../shared/plan/checks/index.js';
@@ -166,7 +167,10 @@ function TextRow({ summary, advice, remedies, details, ...row }: TextRowProps) {
 }
 
 function LiveRow({ diagnosis }: { readonly diagnosis: ProblemRow }) {
-  const { code, severity, serviceDown, summary, remedies, manual, problems } = diagnosis;
+  const { code, severity, serviceDown, summary, remedies, manual } = diagnosis;
+  const problems = diagnosis.problems.map((one) =>
+    one.container && one.hint ? { ...one, hint: besideButtons(one.hint) } : one,
+  );
   const details = problems.map(({ message, hint }, index) => ({
     message,
     hint: manual === undefined || index > 0 ? hint : msg`${manual} ${hint ?? ''}`,

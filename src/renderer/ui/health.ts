@@ -13,6 +13,7 @@ import { type Message, msg, namesOr, plural } from '../../shared/text/index.js';
 import { type Say, useSay, useTime } from '../i18n/index.js';
 import { offers } from '../stores/connection.js';
 import { useLive } from '../stores/live.js';
+import { machineOf } from '../stores/machines.js';
 import { diagnosisOf, isDeploying } from '../stores/problems.js';
 import { useRun } from '../stores/run.js';
 import type { Tone } from './parts.js';
@@ -75,7 +76,7 @@ function errorHeadline({ code, problems: [first] }: ProblemRow): Message {
     case 'unreadable':
       return msg`Part of the cluster cannot be seen`;
     default:
-      return msg`${first?.node ?? first?.host ?? first?.datacenter ?? ''} has a problem`;
+      return msg`${first?.node === undefined ? (first?.host ?? first?.datacenter ?? '') : machineOf(first.node)} has a problem`;
   }
 }
 
@@ -152,7 +153,7 @@ export function healthOf(
     return { tone: 'warn', text: say(msg`Healthy · cannot reach ${names} over SSH`), asOf };
   }
   const only = leaders.length === 1 ? leaders[0] : undefined;
-  const text = only == null ? say(msg`Healthy`) : say(msg`Healthy · leader ${only}`);
+  const text = only == null ? say(msg`Healthy`) : say(msg`Healthy · leader ${machineOf(only)}`);
   return { tone: 'good', text, asOf };
 }
 

@@ -1,5 +1,5 @@
 /** What to do about an application's container that has failed. */
-import { type Message, msg } from '../text/index.js';
+import { copyOf, isMessage, type Message, msg } from '../text/message.js';
 
 /** Docker allows no other names. One from a report could otherwise add to the command. */
 export const CONTAINER_NAME = /^\w[\w.-]*$/;
@@ -7,7 +7,19 @@ export const CONTAINER_NAME = /^\w[\w.-]*$/;
 /** @param isNotStarted Docker could not start it, so its log does not have the cause */
 export function failureAdvice(container: string, isNotStarted = false): Message {
   const name = CONTAINER_NAME.test(container) ? container : 'CONTAINER';
-  return isNotStarted
+  const instead = isNotStarted
+    ? msg`Docker does not try again. Remove the cause, and then start it.`
+    : msg`Its log should show the cause.`;
+  const advice = isNotStarted
     ? msg`Docker does not try again. Remove the cause, and run \`docker start ${name}\` on the host, or remove the container.`
     : msg`See \`docker logs ${name}\` on the host. Once the cause is fixed, run \`docker start ${name}\` there.`;
+  return copyOf(advice, { besideButtons: instead });
+}
+
+/** Returns a message for a place that has Logs and Start: its {@link failureAdvice} no longer sends the user to a terminal. */
+export function besideButtons(message: Message): Message {
+  if ('besideButtons' in message && isMessage(message.besideButtons)) return message.besideButtons;
+  return copyOf(message, {
+    values: message.values.map((one) => (isMessage(one) ? besideButtons(one) : one)),
+  });
 }

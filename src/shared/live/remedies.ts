@@ -13,6 +13,12 @@ import type { LiveProblem, LiveProblemCode } from './types.js';
 export type Remedy =
   | { readonly kind: 'start'; readonly nodes: readonly NodeRef[] }
   | { readonly kind: 'start-docker'; readonly hosts: readonly string[] }
+  | {
+      readonly kind: 'start-container' | 'container-log';
+      readonly host: string;
+      readonly id: string;
+      readonly name: string;
+    }
   | { readonly kind: 'end-maintenance'; readonly node: string; readonly service?: string }
   | { readonly kind: 'keep-private'; readonly entries: readonly string[] }
   | { readonly kind: 'mute' | 'unmute'; readonly entries: readonly Mute[] }
@@ -95,6 +101,13 @@ function ofVerdict(problem: LiveProblem): Remedy[] {
   return [reaped ? { kind: 'dismiss', datacenter, service } : place(problem), ...muting([problem])];
 }
 
+function ofCrash({ host, container }: LiveProblem): Remedy[] {
+  if (host === undefined || container === undefined) return [{ kind: 'containers' }];
+  const target = { host, id: container.id, name: container.name };
+  const start: Remedy[] = container.restarting ? [] : [{ kind: 'start-container', ...target }];
+  return [...start, { kind: 'container-log', ...target }, { kind: 'containers' }];
+}
+
 const unmuting = (problem: LiveProblem): Remedy[] => [
   { kind: 'unmute', entries: problem.prune ?? [] },
   ...suggestedBy(problem),
@@ -156,8 +169,8 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'mute-outdated': unmuting,
   'mute-unused': unmuting,
   'service-missing': () => [PLAN],
-  'service-crashed': () => [{ kind: 'containers' }],
-  'container-crashed': () => [{ kind: 'containers' }],
+  'service-crashed': ofCrash,
+  'container-crashed': ofCrash,
   'container-unregistered': () => [{ kind: 'containers' }],
   'wan-cut': (problem) => [PLAN, log(problem)],
   'node-id-differs': suggestedOrPlan,

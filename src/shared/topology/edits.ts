@@ -5,7 +5,7 @@
 import { hooks } from '../capabilities/contract/index.js';
 import { RaftyardError } from '../errors.js';
 import { msg } from '../text/message.js';
-import { coversPort } from '../values/index.js';
+import { coversPort, isDnsLabel } from '../values/index.js';
 import { DOCUMENT_PARTS } from './capabilities.js';
 import { expandGroups } from './client-groups.js';
 import { type DocumentPath, type DocumentValue, edit, TopologyDocument } from './document.js';
@@ -107,6 +107,10 @@ function insertDatacenter(document: TopologyDocument, name?: string): number {
   return datacenters.length;
 }
 
+/** Returns whether a new node can have this name: DNS resolves it, and no other node has it in any case. */
+export const isFreeNodeName = (name: string, taken: Iterable<string | undefined>): boolean =>
+  isDnsLabel(name) && [...taken].every((other) => other?.toLowerCase() !== name.toLowerCase());
+
 /** An index past the end of any list. */
 const END = Number.POSITIVE_INFINITY;
 
@@ -127,9 +131,17 @@ function nodeAdder(document: TopologyDocument): (given: NewNode) => { ref: NodeR
     ),
   };
   const roles = draft.datacenters.map((dc) => writtenNodes(dc).map((n) => n.role));
-  return ({ datacenter = 0, role, name = free[role].next().value, host = idle.shift(), ...given }) => {
+  const taken = new Set(namesOf(nodes));
+  const nameOn = (host: string, role: Role): string => {
+    let name = host;
+    while (!isFreeNodeName(name, taken)) name = free[role].next().value;
+    return name;
+  };
+  return ({ datacenter = 0, role, host = idle.shift(), ...given }) => {
     const { path } = datacenterAt(draft, datacenter);
     const on = host ?? free.host.next().value;
+    const name = given.name ?? nameOn(on, role);
+    taken.add(name);
     if (host === undefined) document.insert(['hosts'], END, { name: on, address: '' });
     const there = roles[datacenter] ?? [];
     const first = !there.includes('server');
@@ -158,8 +170,8 @@ function deleteNodes(document: TopologyDocument, refs: readonly NodeRef[]): void
 }
 
 /**
- * Adds a node with a unique name and container name. The first server of a datacenter gets the bootstrap flag; if another server is to have
- * it, the flag moves there.
+ * Adds a node with a unique container name, and with its host's name if it can have that. The first server of a datacenter gets the
+ * bootstrap flag; if another server is to have it, the flag moves there.
  *
  * @throws RaftyardError `invalid-topology` when the text is not readable YAML, `usage` for a missing datacenter
  */

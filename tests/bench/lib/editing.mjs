@@ -43,8 +43,11 @@ export async function edit(kind, aftermathMs) {
       run: () => (typed = type('datacenters.0.nodes.1.name', 'x')),
       shown: () => card(typed) !== null,
     },
-    add: { run: () => find('[data-testid="palette-client"]').click(), shown: () => card('client1') !== null },
-    undo: { run: () => press('z', { ctrlKey: true }), shown: () => card('client1') === null },
+    add: {
+      run: () => find('[data-testid="palette-client"]').click(),
+      shown: () => card('docker01') !== null,
+    },
+    undo: { run: () => press('z', { ctrlKey: true }), shown: () => card('docker01') === null },
     remove: {
       before: () => selectNode(2),
       run: () => press('Delete'),

@@ -10,6 +10,7 @@ import { Agent } from '../../lifecycle/agent.js';
 import { temporaryFolder } from '../../temporary.js';
 import { RunningApp } from '../app.js';
 import { CanvasPage } from '../pages/canvas.js';
+import { InspectorPage } from '../pages/inspector.js';
 import { LogsPage } from '../pages/logs.js';
 import { MainPage } from '../pages/main.js';
 import { PlanPage } from '../pages/plan.js';
@@ -61,6 +62,7 @@ more.it('imports a systemd agent, adopts it, and goes back', { timeout: 900_000 
   await part('import-open').click(SLOW);
   await main.healthy();
   await new CanvasPage(app).node('node1').click();
+  await new InspectorPage(app).open('agent');
   expect(await part('unmanaged').textContent()).toContain('consul.service');
   expect(await part('stop-node1').count()).toBe(0);
   const adopt = page.getByRole('button', { name: /^Adopt/ });

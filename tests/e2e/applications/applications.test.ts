@@ -1,4 +1,5 @@
 /** From a secured document to an application with a token, and a container that registers itself. */
+import type { Locator, Page } from 'playwright';
 import { beforeEach, expect } from 'vitest';
 import { FULLY_SECURED, removeHost, setField } from '../../../src/shared/topology/index.js';
 import { afterEarlierTests, more } from '../../integration/steps.js';
@@ -19,6 +20,7 @@ beforeEach(afterEarlierTests);
 
 const onHost = async (script: string): Promise<string> =>
   await rootScript(await rangeDocument(), 'docker01', script);
+const RUN = 'docker run -d --stop-signal SIGKILL --entrypoint sleep';
 const ENV_FILE = `${(await rangeDocument()).workdir}/applications/shop.env`;
 const tokenOnHost = (): Promise<string> => onHost(`sed -n 's/^CONSUL_HTTP_TOKEN=//p' ${ENV_FILE}`);
 const consul = (token: string, command: string): Promise<string> =>
@@ -74,10 +76,9 @@ it('creates a management token after confirmation', async ({ app, page }) => {
 });
 
 it('lists each container with its service, or the reason it has none', async ({ page, main, services }) => {
-  const run = `docker run -d --stop-signal SIGKILL --entrypoint sleep`;
   await onHost(
-    `${run} --name web -p 8080:80 -l SERVICE_NAME=web ${CONSUL} 600
-     ${run} --name bad -p 8081:80 -l SERVICE_NAME=bad -l SERVICE_CHECK_SCRIPT=true ${CONSUL} 600`,
+    `${RUN} --name web -p 8080:80 -l SERVICE_NAME=web ${CONSUL} 600
+     ${RUN} --name bad -p 8081:80 -l SERVICE_NAME=bad -l SERVICE_CHECK_SCRIPT=true ${CONSUL} 600`,
   );
   await main.show('Topology');
   await page.getByTestId('node-rows-node1').getByTestId('row-web').waitFor();
@@ -115,11 +116,11 @@ it('lists each container with its service, or the reason it has none', async ({ 
   await services.tab('Containers');
 });
 
-it('shows a crashed container with its exit code and its log, until it runs again', async ({
-  page,
-  main,
-  overview,
-}) => {
+const kill = (name: string): Promise<string> =>
+  onHost(`kill -KILL "$(docker inspect -f '{{.State.Pid}}' ${name})"`);
+const stateOf = (name: string): Promise<string> => onHost(`docker inspect -f '{{.State.Status}}' ${name}`);
+
+it('shows a crashed container with its exit code and its log', async ({ page, main, overview }) => {
   await main.show('Overview');
   await page
     .getByTestId('overview')
@@ -127,9 +128,11 @@ it('shows a crashed container with its exit code and its log, until it runs agai
     .getByText(/bad on docker01/)
     .waitFor();
   await onHost(`docker exec web sh -c 'echo last words >/proc/1/fd/1'`);
-  await onHost(`kill -KILL "$(docker inspect -f '{{.State.Pid}}' web)"`);
+  await kill('web');
   const crash = page.getByTestId('overview').getByTestId('problem-name-down');
-  await crash.getByText(/web on docker01 crashed with exit code 137.*docker logs web/).waitFor();
+  await crash
+    .getByText(/web on docker01 crashed with exit code 137.*Its log should show the cause/)
+    .waitFor();
   expect(await overview.health.textContent()).toMatch(/^1 service down/);
   await page.getByTestId('overview-services').getByText('0 of 1 healthy').waitFor();
   await crash.getByRole('button', { name: 'Show containers' }).click();
@@ -138,10 +141,64 @@ it('shows a crashed container with its exit code and its log, until it runs agai
     .getByText(/exit code 137/)
     .waitFor();
   await page.getByTestId('container-verdict').getByText('Service web is down').waitFor();
-  await page.getByTestId('container-web').getByTestId('container-logs').click();
+  expect(await page.getByTestId('container-web').textContent()).not.toContain('docker logs');
+  await page.getByTestId('container-web').getByTestId('crash-logs').click();
   await page.getByTestId('log-lines').getByText('last words').waitFor();
-  await onHost('docker start web');
+});
+
+const startStep = (page: Page, step: string): Locator =>
+  page.locator(`[data-testid="start-container"][data-step="${step}"]`);
+
+it('starts it from its problem, and shows that its name answers', async ({ page, main }) => {
+  await main.show('Overview');
+  await page.getByTestId('overview').getByTestId('remedy-start-container').click();
+  await startStep(page, 'answers')
+    .getByText('web.service.consul leads to it again')
+    .waitFor({ timeout: 60_000 });
+  await page.getByTestId('close-start').click();
   await main.health.filter({ hasText: /Healthy/ }).waitFor();
+});
+
+it('lists the containers in the inspector, where Start asks about another instance', async ({
+  page,
+  main,
+  canvas,
+}) => {
+  await main.show('Topology');
+  await canvas.node('node1').getByText('docker01').click();
+  const panel = page.getByTestId('inspector');
+  await panel.getByTestId('container-web').getByText('web.service.consul:8080').waitFor();
+  expect(await panel.getByTestId('stop-node1').isVisible()).toBe(false);
+  await onHost(`${RUN} --name successor -p 8082:80 -l SERVICE_NAME=web ${CONSUL} 600`);
+  await kill('web');
+  await panel.getByTestId('crash-start').click();
+  await startStep(page, 'asking').getByText('The container successor runs on docker01.').waitFor();
+  expect(await stateOf('web')).toMatch(/^exited/);
+  await page.getByTestId('start-anyway').click();
+  await startStep(page, 'waiting').waitFor();
+  expect(await stateOf('web')).toMatch(/^running/);
+  await page.getByTestId('close-start').click();
+  await onHost('docker rm -f successor');
+});
+
+it.runIf(more.MORE)('reports another crash, and refuses a container that was replaced', async ({ page }) => {
+  const run = `docker run -d --name job -p 8083:80 -l SERVICE_NAME=job --entrypoint sh ${CONSUL} -c 'sleep 2; exit 3'`;
+  const start = page.getByTestId('inspector').getByTestId('container-job').getByTestId('crash-start');
+  await onHost(run);
+  await start.click();
+  await startStep(page, 'ended')
+    .getByText(/failed again.*exit code 3/)
+    .waitFor();
+  await page.getByTestId('close-start').click();
+  await onHost(`${RUN} --name other -p 8084:80 -l SERVICE_NAME=job ${CONSUL} 600`);
+  await start.click();
+  await startStep(page, 'asking').waitFor();
+  await onHost(`docker rm job; ${run.replace('run -d', 'create')}`);
+  await page.getByTestId('start-anyway').click();
+  await startStep(page, 'failed').getByText('another container has replaced job').waitFor();
+  expect(await stateOf('job')).toMatch(/^created/);
+  await page.getByTestId('close-start').click();
+  await onHost('docker rm -f job other');
 });
 
 it('marks the card of a failed registrar within 15 seconds, and lists the events', async ({

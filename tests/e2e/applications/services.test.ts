@@ -85,10 +85,11 @@ describe('a service', () => {
 
   it.runIf(more.MORE)(
     'is restored if an edit breaks its check, until the user continues past that',
-    async ({ page, main, canvas, plan }) => {
+    async ({ page, main, canvas, plan, inspector }) => {
       await main.show('Topology');
       await canvas.row('node1', 'shell').getByText('Passing').waitFor();
       await canvas.node('node1').click();
+      await inspector.open('services');
       await sectionOf(page).getByLabel('Address and port').fill('127.0.0.1:9');
       await plan.make();
       expect(await plan.apply()).toBe('partial');

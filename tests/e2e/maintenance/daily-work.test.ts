@@ -81,12 +81,12 @@ more.describe('a secured cluster', () => {
   }) => {
     await main.run('drain node2');
     await page.getByTestId('confirm-maintenance').click();
-    await page.getByText('node2 is in maintenance.').waitFor();
+    await page.getByText('docker02 is in maintenance.').waitFor();
     await main.run('rotate orders');
     await plan.applyButton.waitFor(LONG);
     expect(await plan.apply()).toBe('done');
     await main.run('上线 node2');
-    await page.getByText('node2 is out of maintenance.').waitFor();
+    await page.getByText('docker02 is out of maintenance.').waitFor();
     await main.search('delete');
     await main.run('deregister web');
     await click(page, 'Remove and plan');

@@ -10,16 +10,19 @@ export type Section =
   | 'config'
   | 'data'
   | 'autopilot'
-  | 'upkeep';
+  | 'upkeep'
+  | 'agent'
+  | 'host'
+  | 'services';
 
 /** The panel beside the canvas. */
 export class InspectorPage extends Screen {
-  /** Opens a section of the cluster's settings. */
+  /** Opens a section of the cluster's settings, or of a deployed machine's. */
   async open(section: Section): Promise<void> {
     const group = this.page.getByTestId(`section-${section}`);
     await group.waitFor({ state: 'attached' });
     if (!(await group.isVisible()))
       await this.page.getByTestId('advanced-settings').locator('summary').first().click();
-    if ((await group.getAttribute('open')) === null) await group.locator('summary').click();
+    if ((await group.getAttribute('open')) === null) await group.locator('summary').first().click();
   }
 }

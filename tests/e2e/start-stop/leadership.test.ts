@@ -31,7 +31,8 @@ it.runIf(more.MORE)(
     await transfer.click();
     await page.getByTestId('confirm-operation').click();
     const toast = await page.getByText(/is now the leader\.$/).textContent();
-    const after = toast?.split(' ')[0];
+    const nodes = (await rangeDocument()).datacenters.flatMap((one) => one.nodes);
+    const after = nodes.find(({ host }) => toast?.startsWith(`${host} `))?.name;
     expect(after).not.toBe(before);
     await expect
       .poll(() => leader.getAttribute('data-testid'), { timeout: 20_000 })

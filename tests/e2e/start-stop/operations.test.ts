@@ -52,6 +52,7 @@ describe('a server stopped from the app', () => {
     page,
     main,
     canvas,
+    inspector,
     onTestFailed,
   }) => {
     // Later tests, and a second try of this one, need the whole cluster.
@@ -61,8 +62,9 @@ describe('a server stopped from the app', () => {
       await main.healthy();
     });
     await canvas.node('node3').click();
+    await inspector.open('agent');
     await page.getByTestId('stop-node3').click();
-    const dialog = page.getByRole('dialog');
+    const dialog = page.getByRole('dialog', { name: /^Stop Consul on docker0(\d) node\1/ });
     await dialog.getByText('2 of 3 voters remain: losing one more stops writes.').waitFor();
     await dialog.getByText('No service loses an instance.').waitFor();
     await page.getByTestId('confirm-operation').click();

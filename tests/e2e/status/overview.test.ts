@@ -52,7 +52,7 @@ it('opens with the last known state and its age, without connecting', async () =
   expect(await overview.health.textContent()).toBe('Healthy when last seen');
   expect(await main.health.textContent()).toBe('not connected · last seen 3 hours ago');
   expect(await overview.node('node1').textContent()).toContain('Leader');
-  expect(await overview.button('Restart node1').count()).toBe(0);
+  expect(await overview.button('Restart Consul on docker01').count()).toBe(0);
   expect(await overview.button('Upgrade…').isDisabled()).toBe(true);
 });
 

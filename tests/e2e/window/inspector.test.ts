@@ -51,10 +51,10 @@ it('returns the focus to the canvas after Escape and Delete, and leaves no empty
   const focused = () => page.evaluate(() => document.activeElement?.getAttribute('data-id'));
   const before = await app.saved(file.path);
   await page.getByTestId('palette-server').click();
-  await canvas.node('node1').waitFor();
+  await canvas.node('docker01').waitFor();
   await page.keyboard.press('F2');
   await page.keyboard.press('Escape');
-  await expect.poll(focused).toBe('node:dc1/node1');
+  await expect.poll(focused).toBe('node:dc1/docker01');
   await page.keyboard.press('Delete');
   await expect.poll(focused).toBe('node:dc1/client-198-18-1-1');
   expect(readModel(await app.saved(file.path)).value).toEqual(readModel(before).value);

@@ -201,7 +201,9 @@ more.describe('a secured cluster', { timeout: 300_000 }, () => {
     await dialog().waitFor({ state: 'detached' });
     await keys.isOn(card);
     await expect.poll(started, LONG).not.toBe(before);
-    await part('restart-node2').and(page.locator(':enabled')).waitFor(LONG);
+    await part('restart-node2')
+      .and(page.locator(':enabled'))
+      .waitFor({ state: 'attached', ...LONG });
     await main.healthy();
   });
 

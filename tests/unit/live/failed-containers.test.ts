@@ -3,9 +3,11 @@ import { expect, it } from 'vitest';
 import { evaluate } from '../../../src/shared/doctor/index.js';
 import { problemRows } from '../../../src/shared/doctor/overview.js';
 import { parseReport } from '../../../src/shared/doctor/report.js';
+import { besideButtons } from '../../../src/shared/live/container-advice.js';
 import type { Evidence } from '../../../src/shared/live/evidence.js';
 import { HostEvents } from '../../../src/shared/live/host-events.js';
 import { Alerts, problem, statusOf } from '../../../src/shared/live/index.js';
+import { ownRemedies } from '../../../src/shared/live/remedies.js';
 import type { FailedContainer, HostSurvey } from '../../../src/shared/live/survey.js';
 import { complete, mapReading } from '../../../src/shared/reading.js';
 import { unmetIn } from '../../../src/shared/settled/unmet.js';
@@ -51,6 +53,22 @@ it('names the log of a crashed container, and lets no change wait for it', () =>
   const { problems } = statusOf(liveStateOf(onHost(CRASH)));
   expect(english(problems[0]?.hint ?? '')).toContain('docker logs api0');
   expect(unmetIn(onHost(CRASH))).toEqual(unmetIn(healthy()));
+});
+
+it.each([
+  [{}, ['start-container', 'container-log', 'containers']],
+  [{ restarting: true }, ['container-log', 'containers']],
+] as const)('keeps a crashed container with %j as data, and offers %j', (more, kinds) => {
+  const data = { id: 'a'.repeat(64), exitCode: 3, endedAt: 1000, ...more };
+  const failedContainers = mapReading(CRASH.failedContainers, (all) =>
+    all.map((one) => ({ ...one, ...data })),
+  );
+  const [crash] = statusOf(liveStateOf(onHost({ failedContainers }))).problems;
+  expect(crash?.container).toEqual({ ...data, name: 'api0', services: ['api'] });
+  expect(crash && ownRemedies(crash).map(({ kind }) => kind)).toEqual(kinds);
+  expect(english(besideButtons(msg`Crashed. ${crash?.hint ?? ''}`))).toBe(
+    'Crashed. Its log should show the cause.',
+  );
 });
 
 it('advises a start instead of the log if Docker could not start a container', () => {

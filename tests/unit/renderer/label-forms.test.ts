@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { labelForms } from '../../../src/renderer/features/services/label-forms.js';
+import { labelForms } from '../../../src/renderer/ui/container/label-forms.js';
 
 it('adds the resolver to both forms, only if the host requires it', () => {
   const { run, compose } = labelForms(['SERVICE_NAME=web'], '172.17.0.1');

@@ -33,7 +33,7 @@ const flags = (text: string) => draft(text).datacenters.map((d) => d.nodes.map((
 describe('edits', () => {
   it('add a client on a placeholder host, and replace that with a real host', () => {
     const added = addNode(three, { role: 'client' });
-    expect(names(added.text)).toEqual([['node1', 'node2', 'node3', 'client1']]);
+    expect(names(added.text)).toEqual([['node1', 'node2', 'node3', 'docker04']]);
     expect(draft(added.text).hosts.at(-1)).toMatchObject({ name: 'docker04', address: '' });
     expect(errors(added.text).map((f) => f.path)).toContainEqual(['hosts', 3, 'address']);
     const withHost = addHosts(added.text, [{ name: 'edge', address: '192.0.2.20', user: 'root' }]);
@@ -41,6 +41,15 @@ describe('edits', () => {
     expect(draft(assigned).hosts.map((h) => h.name)).toEqual(['docker01', 'docker02', 'docker03', 'edge']);
     expect(errors(assigned)).toEqual([]);
     expect(assigned).toContain('# Identifies the cluster on its hosts.');
+  });
+
+  it.each([
+    ['edge', 'edge'],
+    ['edge.example.com', 'client1'],
+    ['NODE2', 'client1'],
+  ])('name a new node on the host %s %s', (host, name) => {
+    const text = addHosts(three, [{ name: host, address: '192.0.2.20' }]);
+    expect(addNode(text, { role: 'client' }).name).toBe(name);
   });
 
   it('keep a placeholder host that a node leaves if it is a jump host, or is assigned again', () => {

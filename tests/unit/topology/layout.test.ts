@@ -49,10 +49,7 @@ describe('the layout of an edited document', () => {
 
   it('keeps the indentation, spacing and brackets that the user wrote', () => {
     expect(addNode(OWN, { datacenter: 1, role: 'client' }).text).toBe(
-      OWN.replace(
-        'nodes: []',
-        'nodes:\n  - name: client1\n    host: c\n    role: client\n    container: consul01',
-      ),
+      OWN.replace('nodes: []', 'nodes:\n  - name: c\n    host: c\n    role: client\n    container: consul01'),
     );
     expect(setBootstrap(OWN, { datacenter: 0, node: 1 })).toBe(
       OWN.replace(', bootstrap: true', '').replace('host: b', 'host: b, bootstrap: true'),

@@ -11,6 +11,7 @@ import { matching } from '../../lib/search.js';
 import { useCan, useOffers, useUnavailable } from '../../stores/connection.js';
 import { useDocument, validTopology } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
+import { machineOf } from '../../stores/machines.js';
 import { usePages } from '../../stores/pages.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { InvalidDocument } from '../../ui/InvalidDocument.js';
@@ -103,7 +104,7 @@ function Logs({ topology }: { readonly topology: Topology }) {
           ) : (
             only && (
               <>
-                <span className="muted">{say(msg`Agent on ${only.node}`)}</span>
+                <span className="muted">{say(msg`Agent on ${machineOf(only.node)}`)}</span>
                 <NodeActions
                   datacenter={only.datacenter}
                   node={only.node}

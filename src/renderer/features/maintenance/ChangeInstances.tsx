@@ -1,4 +1,5 @@
 /** Reviews maintenance or deregistration of a selection, and carries it out. */
+
 import { Button, Stack, TextInput } from '@mantine/core';
 import { useState } from 'react';
 import { groupBy } from '../../../shared/group-by.js';
@@ -10,6 +11,7 @@ import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useRead } from '../../lib/queries.js';
 import { useTask } from '../../lib/tasks.js';
+import { machineOf } from '../../stores/machines.js';
 import { closeDialog } from '../../stores/ui.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { DialogButtons, Form, FormDialog } from '../../ui/dialogs.js';
@@ -183,7 +185,7 @@ function Instances({ heading, note, tone, instances }: InstancesProps) {
         <Paged items={instances} step={10} as="li">
           {({ datacenter, node, id }) => (
             <li key={`${datacenter}/${node}/${id}`} className="muted">
-              {say(msg`${id} on ${node}`)}
+              {say(msg`${id} on ${machineOf(node)}`)}
             </li>
           )}
         </Paged>

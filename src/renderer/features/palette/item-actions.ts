@@ -83,7 +83,11 @@ function agentActions(name: NodeName): readonly Entry[] {
       : (['restart', 'stop', 'start'] as const).map((one) =>
           impossible(actionTitles(name.node)[one], NODE_SYNONYMS[one], whyNot('restart') ?? offline),
         );
-  return [...operations, { ...upkeep, detail: msg`Node` }];
+  // The titles name the host, and the node's name finds them too.
+  return [...operations, { ...upkeep, detail: msg`Node` }].map((one) => ({
+    ...one,
+    synonyms: msg`${one.synonyms ?? ''} ${name.node}`,
+  }));
 }
 
 const onSelected = (command: 'delete' | 'duplicate', item: Selected) => (): void => {
@@ -130,7 +134,7 @@ function topologyActions(query: string): readonly Entry[] {
     action(msg`Add a server`, newNode('server'), grow, edits),
     action(msg`Add a client`, newNode('client'), grow, edits),
     action(msg`Add a datacenter`, newDatacenter, msg`federation WAN{#synonyms}`, edits),
-    ...likely(nodes, query, ({ name, role }) => `${name} ${role}`).flatMap(
+    ...likely(nodes, query, ({ name, host, role }) => `${name} ${host} ${role}`).flatMap(
       ({ name = '', role, path, item, in: datacenter }) => [
         ...agentActions({ datacenter, node: name }),
         action(msg`Remove the node ${name}`, onSelected('delete', item), msg`${role}: ${shrink}`, edits),

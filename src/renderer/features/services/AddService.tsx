@@ -7,8 +7,8 @@ import { allNodes, type Topology } from '../../../shared/topology/index.js';
 import { useSay } from '../../i18n/index.js';
 import { useLive } from '../../stores/live.js';
 import { ActionButton } from '../../ui/buttons.js';
+import { Labels } from '../../ui/container/ContainerLabels.js';
 import { FormDialog } from '../../ui/dialogs.js';
-import { Labels } from './ContainerLabels.js';
 import styles from './containers.module.css';
 import { ServiceDialog } from './ServiceDialog.js';
 

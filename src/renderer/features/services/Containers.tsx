@@ -24,6 +24,7 @@ import { matching } from '../../lib/search.js';
 import { useTask } from '../../lib/tasks.js';
 import { can } from '../../stores/connection.js';
 import { useDocument, validText } from '../../stores/document.js';
+import { machineOf } from '../../stores/machines.js';
 import { useApplyWaits } from '../../stores/problems.js';
 import { useUi } from '../../stores/ui.js';
 import { ActionButton } from '../../ui/buttons.js';
@@ -246,7 +247,11 @@ function RemoveInstance({ node, instance: { id, name }, onClose }: Removal & { o
     const text = validText();
     const result = await run((task) => call('containers:remove-instance', { task, text, node, id }));
     if (result === null) return;
-    notify(result.removed ? msg`Removed ${id} from ${node}` : msg`${id} was already gone from ${node}`);
+    notify(
+      result.removed
+        ? msg`Removed ${id} from ${machineOf(node)}`
+        : msg`${id} was already gone from ${machineOf(node)}`,
+    );
     onClose();
   };
   const close = running ? cancel : onClose;
@@ -254,7 +259,7 @@ function RemoveInstance({ node, instance: { id, name }, onClose }: Removal & { o
     <Dialog size={520} onClose={close} title={msg`Remove this instance of ${name}?`}>
       <p className={styles.question}>
         {say(
-          msg`The agent on ${node} deregisters ${id}. DNS and the catalog no longer return it, unless a program registers it again.`,
+          msg`The agent on ${machineOf(node)} deregisters ${id}. DNS and the catalog no longer return it, unless a program registers it again.`,
         )}
       </p>
       {error !== null && <ErrorNote error={error} />}

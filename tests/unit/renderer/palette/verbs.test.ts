@@ -35,11 +35,11 @@ const QUERIES = {
   'Remove the node client-192-0-2-100': ['remove a client'],
   'Remove the host docker02': ['delete docker02', '删除主机docker02'],
   'Edit the node node2': ['rename node2', '重命名node2'],
-  'Put node1 into maintenance': ['drain', 'drain node', 'maintenance mode', '下线', '下线节点'],
-  'Put node2 into maintenance': ['cordon node2', 'node2下线'],
-  'Restart node2': ['reboot node2', '重启node2'],
-  'Stop node2': ['shut down node2', '停止node2'],
-  'Start node2': ['start node2', '启动node2'],
+  'Put docker01 into maintenance': ['drain', 'drain node', 'maintenance mode', '下线', '下线节点'],
+  'Put docker02 into maintenance': ['cordon node2', 'node2下线'],
+  'Restart Consul on docker02': ['restart docker02', 'reboot node2', '重启node2'],
+  'Stop Consul on docker02': ['stop docker02', 'shut down node2', '停止node2'],
+  'Start Consul on docker02': ['start docker02', 'start node2', '启动node2'],
   'Add a server': ['add server', 'new server', '新增server'],
   'Add a datacenter': ['create datacenter', '新建数据中心'],
   'Add service…': ['add a service', 'create service', '注册服务', '创建服务'],
@@ -111,5 +111,5 @@ it('removes the named node, whatever was selected', () => {
 });
 
 it.each(['drain node2', '下线 node2'])('never takes %j for a removal', (query) => {
-  expect(titles(query)).toEqual(['Put node2 into maintenance']);
+  expect(titles(query)).toEqual(['Put docker02 into maintenance']);
 });

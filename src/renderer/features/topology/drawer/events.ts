@@ -1,9 +1,11 @@
 /** Timeline of the drawer: cluster events, and milestones of runs (started, ports open, containers up, quorum, ended). */
+
 import { create } from 'zustand';
 import type { LiveEvent } from '../../../../shared/live/index.js';
 import type { StepKind } from '../../../../shared/plan/types.js';
 import { type Message, msg, plural, strong } from '../../../../shared/text/index.js';
 import { useDocument } from '../../../stores/document.js';
+import { machineOf } from '../../../stores/machines.js';
 import { type RunState, useRun } from '../../../stores/run.js';
 import type { Tone } from '../../../ui/parts.js';
 
@@ -66,14 +68,14 @@ function ended({ summary, view }: Seen): Omit<Milestone, 'at'>[] {
     const values = { datacenter, seconds: (ms / 1000).toFixed(1) };
     return leader === undefined
       ? { key: 'quorum-plain', tone: 'good', values }
-      : { key: 'quorum', tone: 'good', values: { ...values, leader } };
+      : { key: 'quorum', tone: 'good', values: { ...values, leader: machineOf(leader) } };
   });
   const tone: Tone = { done: 'good', partial: 'warn', failed: 'bad', cancelled: 'muted' }[result] as Tone;
   const key = result === 'done' && view?.plan.kind === 'destroy' ? 'destroyed' : result;
   return [...reached, { key, tone, values: {} }];
 }
 
-/** Returns the milestones reached between two states of a run, in order. Pure. */
+/** Returns the milestones reached between two states of a run, in order. */
 export function milestonesBetween(before: Seen, after: Seen): Omit<Milestone, 'at'>[] {
   const found: Omit<Milestone, 'at'>[] = [];
   if (after.phase === 'applying' && before.phase !== 'applying')

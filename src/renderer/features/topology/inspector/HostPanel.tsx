@@ -6,8 +6,10 @@ import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
 import { AddressField } from './AddressField.js';
+import { Containers } from './Containers.js';
 import { rename, write } from './edit.js';
 import { FailedChecks } from './FailedChecks.js';
+import { HostFold, useFolding } from './Folds.js';
 import { asList, fieldKey, isFreeName } from './fields.js';
 import { TextField, useWritten } from './inputs.js';
 import styles from './inspector.module.css';
@@ -36,18 +38,16 @@ export function HostPanel({ index }: { readonly index: number }) {
   const host = draft.hosts[index];
   const own = (field: string): DocumentPath => ['hosts', index, field];
   const ssh = (field: string): DocumentPath => ['hosts', index, 'ssh', field];
-  if (host === undefined) return null;
-  const name = host.name ?? '';
+  const name = host?.name ?? '';
   const node = draft.datacenters
-    .flatMap((datacenter) => datacenter.nodes)
+    .flatMap((datacenter) => datacenter.nodes.map((one) => ({ ...one, datacenter: datacenter.name })))
     .find((entry) => name !== '' && entry.host === name);
+  const place = { datacenter: node?.datacenter ?? '', node: node?.name ?? '' };
+  const { isDeployed, isFolded } = useFolding(place);
+  if (host === undefined) return null;
   const address = host.address ?? '';
-  return (
-    <Panel
-      title={say(msg`${name === '' ? say(msg`unnamed`) : name} · host`)}
-      path={host.path}
-      fields={[...['name', 'address', 'advertise', 'advertiseWan'].map(own), ...SSH.map(ssh)]}
-    >
+  const settings = (
+    <>
       <p className={styles.note}>
         {node === undefined ? say(msg`No node runs here yet.`) : say(msg`Runs ${node.name ?? ''}`)}
       </p>
@@ -87,6 +87,22 @@ export function HostPanel({ index }: { readonly index: number }) {
       />
       <LoginFields path={own('ssh')} host={name} />
       <HostKeys path={ssh('hostKeys')} />
+    </>
+  );
+  return (
+    <Panel
+      title={say(msg`${name === '' ? say(msg`unnamed`) : name} · host`)}
+      path={host.path}
+      fields={[...['name', 'address', 'advertise', 'advertiseWan'].map(own), ...SSH.map(ssh)]}
+    >
+      {isDeployed && <Containers {...place} host={name} />}
+      {isFolded ? (
+        <div className={styles.sections}>
+          <HostFold host={name}>{settings}</HostFold>
+        </div>
+      ) : (
+        settings
+      )}
       <div className={styles.buttons}>
         <RemoveButton label={msg`Remove the host`} />
       </div>

@@ -104,7 +104,7 @@ export function LiveFacts({ datacenter, node }: NodeName) {
   );
 }
 
-function statusOf(node: LiveNode, datacenter: LiveDatacenter): StatusProps {
+export function statusOf(node: LiveNode, datacenter: LiveDatacenter): StatusProps {
   const state = nodeState(node, datacenter);
   if (state !== 'unknown') return STATE_WORDS[state];
   const last = nodeState(node, { leader: null, staleSince: null });

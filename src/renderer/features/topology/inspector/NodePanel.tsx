@@ -3,7 +3,6 @@ import { useMemo } from 'react';
 import { commandLine } from '../../../../shared/shell/index.js';
 import { msg } from '../../../../shared/text/index.js';
 import {
-  assignHost,
   type DocumentPath,
   type NodeRef,
   renameNode,
@@ -13,6 +12,7 @@ import {
 } from '../../../../shared/topology/index.js';
 import { isIpAddress } from '../../../../shared/values/index.js';
 import { runCommand } from '../../../commands/commands.js';
+import { moveToHost } from '../../../commands/drawn-nodes.js';
 import { copyText } from '../../../commands/notify.js';
 import { useSay } from '../../../i18n/index.js';
 import { offers, unmanagedAgentOf } from '../../../stores/connection.js';
@@ -23,8 +23,10 @@ import { useBootstrapHelp } from '../bootstrap-help.js';
 import { AddressField } from './AddressField.js';
 import { agentCommand } from './agent-command.js';
 import { ConfigField } from './ConfigFields.js';
+import { Containers } from './Containers.js';
 import { change, rename, write } from './edit.js';
 import { FailedChecks } from './FailedChecks.js';
+import { AgentFold, HostFold, ServicesFold, useFolding } from './Folds.js';
 import { asText, commandLines } from './fields.js';
 import { type Choice, ChoiceField, LinesField, SwitchField, TextField, useWritten } from './inputs.js';
 import styles from './inspector.module.css';
@@ -50,7 +52,7 @@ const kindLabels = (name: string) => ({
   unclear: msg`${name} · unknown role`,
 });
 
-/** Shows one agent: its host, role, start options and current state. */
+/** Shows one machine: its containers, and its agent's state and settings. */
 export function NodePanel({ at }: { readonly at: NodeRef }) {
   const say = useSay();
   const draft = useDocument((state) => state.shown.draft);
@@ -61,17 +63,19 @@ export function NodePanel({ at }: { readonly at: NodeRef }) {
   );
   const bootstrapHelp = useBootstrapHelp();
   const configured = useWritten([...(node?.path ?? []), 'config']) !== undefined;
+  const place = { datacenter: datacenter?.name ?? '', node: node?.name ?? '' };
+  const { isDeployed, isFolded } = useFolding(place);
   if (datacenter === undefined || node === undefined) return null;
   const path = (field: (typeof FIELDS)[number]): DocumentPath => [...node.path, field];
-  const name = node.name === undefined || node.name === '' ? say(msg`unnamed`) : node.name;
+  const machine = node.host || node.name || say(msg`unnamed`);
   // The bootstrap flag can only be moved to another server, not removed, unless several servers have it.
   const keeps =
     node.bootstrap &&
     node.role === 'server' &&
     !datacenter.nodes.some((other) => other !== node && other.role === 'server' && other.bootstrap);
-  return (
-    <Panel title={say(kindLabels(name)[node.role])} path={node.path} fields={FIELDS.map(path)}>
-      <LiveFacts datacenter={datacenter.name ?? ''} node={node.name ?? ''} />
+  const status = (
+    <>
+      <LiveFacts {...place} />
       {agent !== undefined && <Unmanaged agent={agent} />}
       {node.grouped && <GroupNote />}
       <TextField
@@ -80,7 +84,11 @@ export function NodePanel({ at }: { readonly at: NodeRef }) {
         term="agent"
         commit={(next) => rename(path('name'), (text) => renameNode(text, at, next))}
       />
-      <HostOfNode at={at} host={node.host ?? ''} path={path('host')} />
+    </>
+  );
+  const host = <HostOfNode at={at} host={node.host ?? ''} path={path('host')} />;
+  const settings = (
+    <>
       <ChoiceField
         path={path('role')}
         label={msg`Role`}
@@ -124,8 +132,37 @@ export function NodePanel({ at }: { readonly at: NodeRef }) {
           help={msg`Consul configuration keys for this agent, as YAML or JSON. Overrides the cluster and role settings.`}
         />
       )}
-      <ServicesFields at={at} services={node.services} />
-      {agent === undefined && <Command datacenter={at.datacenter} host={node.host} />}
+    </>
+  );
+  const services = <ServicesFields at={at} services={node.services} isFolded={isFolded} />;
+  const command = agent === undefined && <Command datacenter={at.datacenter} host={node.host} />;
+  return (
+    <Panel title={say(kindLabels(machine)[node.role])} path={node.path} fields={FIELDS.map(path)}>
+      {isDeployed && <Containers {...place} host={node.host ?? ''} />}
+      {isFolded ? (
+        <div className={styles.sections}>
+          <AgentFold
+            {...place}
+            paths={FIELDS.filter((one) => one !== 'host' && one !== 'services').map(path)}
+          >
+            {status}
+            {settings}
+            {command}
+          </AgentFold>
+          <HostFold host={node.host ?? ''}>{host}</HostFold>
+          <ServicesFold services={node.services} path={path('services')}>
+            {services}
+          </ServicesFold>
+        </div>
+      ) : (
+        <>
+          {status}
+          {host}
+          {settings}
+          {services}
+          {command}
+        </>
+      )}
       <div className={styles.buttons}>
         <ActionButton
           label={msg`Duplicate`}
@@ -192,7 +229,7 @@ function HostOfNode({ at, host, path }: HostOfNodeProps) {
             ...(unknown ? [{ value: host, label: say(msg`${host} · not in the list of hosts`) }] : []),
           ]
         }
-        onChoose={(next) => change((text) => assignHost(text, at, next))}
+        onChoose={(next) => change((text) => moveToHost(text, at, next))}
       />
       {index >= 0 && (
         <>

@@ -1,21 +1,19 @@
 /** The inspector for agents that Raftyard does not manage. */
-import { endpointText } from '../../../../shared/live/index.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { UnmanagedAgent } from '../../../../shared/topology/unmanaged.js';
 import { importOverSsh } from '../../../commands/connection.js';
 import type { NodeName } from '../../../commands/nodes.js';
-import { openService } from '../../../commands/pages.js';
 import { useSay } from '../../../i18n/index.js';
 import { documentName, useDocument } from '../../../stores/document.js';
 import { useLive } from '../../../stores/live.js';
 import { useDrawnDraft } from '../../../stores/members.js';
 import type { Selected } from '../../../stores/ui.js';
 import { ActionButton } from '../../../ui/buttons.js';
-import { Paged } from '../../../ui/Paged.js';
+import { CatalogServices } from './CatalogServices.js';
 import { TextField } from './inputs.js';
 import styles from './inspector.module.css';
 import { Fact, LiveFacts } from './LiveFacts.js';
-import { LinkButton, Panel } from './Panel.js';
+import { Panel } from './Panel.js';
 
 /** Shows a node or a datacenter of a cluster that is connected by address; without one, the connection. */
 export function ObservedPanel({ item }: { readonly item: Selected | undefined }) {
@@ -68,27 +66,10 @@ function Datacenter({ name }: { readonly name: string }) {
 
 function Member({ datacenter, node }: NodeName) {
   const say = useSay();
-  const instances = (useLive(({ liveState }) => liveState?.services) ?? [])
-    .filter((service) => service.datacenter === datacenter)
-    .flatMap(({ name, instances: all }) =>
-      all.filter((one) => one.node === node).map((one) => ({ ...one, name })),
-    );
   return (
     <Panel title={node}>
+      <CatalogServices datacenter={datacenter} node={node} />
       <LiveFacts datacenter={datacenter} node={node} />
-      {instances.length > 0 && (
-        <section className={styles.state}>
-          <strong>{say(msg`Services`)}</strong>
-          <Paged items={instances} step={30}>
-            {(instance) => (
-              <div key={instance.id} className={styles.instance}>
-                <LinkButton label={instance.name} onClick={() => openService(instance.name, datacenter)} />
-                <span className="mono muted">{endpointText(instance)}</span>
-              </div>
-            )}
-          </Paged>
-        </section>
-      )}
       <p className={styles.note}>{say(msg`Restarts and maintenance mode need SSH access to the host.`)}</p>
     </Panel>
   );

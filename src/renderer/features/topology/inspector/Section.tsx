@@ -74,7 +74,6 @@ interface SectionProps {
 
 /** Renders a collapsible group of settings. A search expands every section with a match. */
 export function Section({ name, summary, children }: SectionProps) {
-  const say = useSay();
   const searching = useSearching();
   const expanded = useUi((state) => state.sections.includes(name));
   const { openSection } = useUi.getState();
@@ -89,16 +88,51 @@ export function Section({ name, summary, children }: SectionProps) {
   // A field that another view requests must exist before its section is opened.
   const requested = useUi(({ focusField }) => paths.some(([key]) => key === focusField?.path.split('.')[0]));
   return (
+    <Group
+      {...{ name, summary, open, wrong, changed }}
+      title={TITLES[name]}
+      // Sections expanded by a search do not stay expanded afterwards.
+      onToggle={(isOpen) => !searching && openSection(name, isOpen)}
+    >
+      {(open || requested) && children}
+    </Group>
+  );
+}
+
+interface GroupProps {
+  readonly name: string;
+  readonly title: Message;
+  readonly summary: string;
+  readonly open: boolean;
+  /** A field in it has an error. */
+  readonly wrong: boolean;
+  readonly changed?: boolean;
+  readonly children: ReactNode;
+  onToggle(isOpen: boolean): void;
+}
+
+/** Renders fields under a heading that folds them, and then has their summary. */
+export function Group({
+  name,
+  title,
+  summary,
+  open,
+  wrong,
+  changed = false,
+  children,
+  onToggle,
+}: GroupProps) {
+  const say = useSay();
+  return (
     <details
       className={styles.group}
       open={open}
-      // Sections expanded by a search do not stay expanded afterwards.
-      onToggle={(event) => !searching && openSection(name, event.currentTarget.open)}
+      onToggle={(event) => onToggle(event.currentTarget.open)}
       data-testid={`section-${name}`}
     >
       <summary className={styles.groupHead}>
         <ChevronRight size={14} aria-hidden className={styles.groupChevron} />
-        <span className={styles.groupTitle}>{say(TITLES[name])}</span>
+        <span className={styles.groupTitle}>{say(title)}</span>
         {wrong && <CircleAlert size={14} className="bad" role="img" aria-label={say(msg`has errors`)} />}
         {!open && (
           <span className={styles.groupLine} data-changed={changed}>
@@ -106,7 +140,7 @@ export function Section({ name, summary, children }: SectionProps) {
           </span>
         )}
       </summary>
-      {(open || requested) && <div className={styles.fields}>{children}</div>}
+      {children && <div className={styles.fields}>{children}</div>}
     </details>
   );
 }

@@ -30,6 +30,8 @@ import { SettingField } from './SettingField.js';
 interface ServicesFieldsProps {
   readonly at: NodeRef;
   readonly services: readonly DraftService[];
+  /** Its fold has the heading. */
+  readonly isFolded: boolean;
 }
 
 const kindOf = ({ kind }: DraftCheck): AnyCheckKind => kind ?? 'http';
@@ -71,7 +73,7 @@ const KINDS = {
 const MORE = ['id', 'address', 'tags', 'meta'];
 
 /** Edits the services that the node's agent registers, and their health checks. */
-export function ServicesFields({ at, services }: ServicesFieldsProps) {
+export function ServicesFields({ at, services, isFolded }: ServicesFieldsProps) {
   const say = useSay();
   const [pasting, setPasting] = useState(false);
   const config = ['datacenters', at.datacenter, 'nodes', at.node, 'config'];
@@ -85,11 +87,9 @@ export function ServicesFields({ at, services }: ServicesFieldsProps) {
   );
   return (
     <section className={styles.fields} aria-label={say(msg`Services`)} data-testid="services-section">
-      <h3 className={styles.section}>{say(msg`Services`)}</h3>
+      {!isFolded && <h3 className={styles.section}>{say(msg`Services`)}</h3>}
       {services.length === 0 && (
-        <p className={styles.note}>
-          {say(msg`No services yet. Register the services on this host so that others can discover them.`)}
-        </p>
+        <p className={styles.note}>{say(msg`Add a service here if no container’s labels register it.`)}</p>
       )}
       {services.map((service, index) => (
         <ServiceFields

@@ -5,10 +5,10 @@ import { type ListedContainer, shownStatus } from '../../../shared/capabilities/
 import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { useLive } from '../../stores/live.js';
-import { ActionButton } from '../../ui/buttons.js';
-import { CopyableCode } from '../../ui/Code.js';
-import { Dialog } from '../../ui/dialogs.js';
-import styles from './containers.module.css';
+import { ActionButton } from '../buttons.js';
+import { CopyableCode } from '../Code.js';
+import { Dialog } from '../dialogs.js';
+import styles from './container.module.css';
 import { labelForms } from './label-forms.js';
 
 /** Returns a service name that is valid in DNS. It drops the replica number that Compose appends, so that replicas share the name. */

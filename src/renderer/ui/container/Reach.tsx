@@ -6,8 +6,8 @@ import { KEEP_PRIVATE, keepPrivate } from '../../commands/private-ports.js';
 import { useSay } from '../../i18n/index.js';
 import { can } from '../../stores/connection.js';
 import { useApplyWaits } from '../../stores/problems.js';
-import { ActionButton } from '../../ui/buttons.js';
-import styles from './containers.module.css';
+import { ActionButton } from '../buttons.js';
+import styles from './container.module.css';
 
 interface ReachProps {
   /** The service or port. */
