@@ -134,7 +134,7 @@ function follow(): () => void {
 }
 
 /** Includes a host in the poll. Returns the function that ends this. */
-function wantContainers(host: string): () => void {
+export function wantContainers(host: string): () => void {
   unfollow ??= follow();
   const isNew = !users.has(host);
   users.set(host, (users.get(host) ?? 0) + 1);

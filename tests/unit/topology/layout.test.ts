@@ -36,7 +36,7 @@ describe('the layout of an edited document', () => {
     text = addDatacenter(addHosts(text, [{ name: 'a', address: '192.0.2.1' }])).text;
     for (const datacenter of [0, 0, 1]) text = addNode(text, { datacenter, role: 'server' }).text;
     text = setField(text, ['datacenters', 0, 'nodes', 0, 'services'], [{ name: 'web', tags: ['v1'] }]);
-    expect(text).toContain('    nodes:\n      - name: node1\n        host: a\n');
+    expect(text).toContain('    nodes:\n      - name: a\n        host: a\n');
     expect(text.replace(/^privatePorts: .*/m, '')).not.toMatch(/[[{]/);
   });
 

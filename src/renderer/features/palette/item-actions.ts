@@ -10,10 +10,12 @@ import {
 import { runOnCanvas, showPlan } from '../../commands/commands.js';
 import { supplyCertificate } from '../../commands/keys.js';
 import {
+  ACTION_LABELS,
   actionTitles,
   liveNode,
   type MaintenanceTarget,
   maintenanceTitle,
+  type NodeAction,
   type NodeName,
   nodeActions,
   setMaintenance,
@@ -25,6 +27,7 @@ import { chooseSnapshotFor, SNAPSHOT_TASKS, type SnapshotTask } from '../../comm
 import { definitionsOf, nodesOf } from '../../lib/service-definitions.js';
 import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
+import { machineOf } from '../../stores/machines.js';
 import { type Selected, useUi } from '../../stores/ui.js';
 import { action, obstacles, whyNot } from './action.js';
 import type { Entry } from './search.js';
@@ -77,17 +80,26 @@ function agentActions(name: NodeName): readonly Entry[] {
   const found = liveNode(liveState, name);
   const down = found?.status === 'alive' ? undefined : msg`Its agent is not running`;
   const upkeep = maintenance(name, found?.maintenance, whyNot('maintenance') ?? offline ?? down);
+  // The titles name Consul and the host, but users type "start node2" or "start docker02".
+  const named = (one: NodeAction, entry: Entry): Entry => ({
+    ...entry,
+    aliases: [name.node, machineOf(name.node)].map((machine) => msg`${ACTION_LABELS[one]} ${machine}`),
+  });
   const operations =
     offline === undefined
-      ? nodeActions(liveState, name).map((one) => action(one.title, one.run, NODE_SYNONYMS[one.action]))
+      ? nodeActions(liveState, name).map((one) =>
+          named(one.action, action(one.title, one.run, NODE_SYNONYMS[one.action])),
+        )
       : (['restart', 'stop', 'start'] as const).map((one) =>
-          impossible(actionTitles(name.node)[one], NODE_SYNONYMS[one], whyNot('restart') ?? offline),
+          named(
+            one,
+            impossible(actionTitles(name.node)[one], NODE_SYNONYMS[one], whyNot('restart') ?? offline),
+          ),
         );
-  // The titles name the host, and the node's name finds them too.
-  return [...operations, { ...upkeep, detail: msg`Node` }].map((one) => ({
-    ...one,
-    synonyms: msg`${one.synonyms ?? ''} ${name.node}`,
-  }));
+  return [
+    ...operations,
+    { ...upkeep, detail: msg`Node`, synonyms: msg`${upkeep.synonyms ?? ''} ${name.node}` },
+  ];
 }
 
 const onSelected = (command: 'delete' | 'duplicate', item: Selected) => (): void => {

@@ -11,6 +11,8 @@ export interface Entry {
   readonly icon: LucideIcon;
   /** Shown next to the title. */
   readonly detail?: Text;
+  /** Other titles, which find it as its own does. */
+  readonly aliases?: readonly Text[];
   /** Other words that find the entry; never shown. */
   readonly synonyms?: Text;
   /** Why it cannot be used now. */
@@ -56,7 +58,7 @@ const verbSets = (): string[][] => VERBS.map((set) => spellings(set).join(' ').s
 export function indexOf(entries: readonly Entry[]): readonly Indexed[] {
   const sets = verbSets();
   return entries.map((entry) => {
-    const titles = spellings(entry.title);
+    const titles = [entry.title, ...(entry.aliases ?? [])].flatMap((one) => spellings(one));
     const verb =
       entry.group === 'action' ? titles[0]?.split(' ')[0] : entry.group === 'setting' ? 'edit' : 'show';
     return {
