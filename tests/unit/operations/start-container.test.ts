@@ -23,7 +23,7 @@ import { threeServers } from '../plan/fixture.js';
 const topology = threeServers();
 const TARGET = { host: 'docker01', id: idOf('db'), name: 'db' };
 
-interface Found extends Partial<ContainerInspectInfo['State']> {
+interface Found extends Partial<Omit<ContainerInspectInfo['State'], 'Health'>> {
   readonly Id?: string;
   readonly Name?: string;
   readonly labels?: Record<string, string>;

@@ -14,7 +14,7 @@ it('lists a host without an open connection as unknown, and does not log in', as
   expect(connect).not.toHaveBeenCalled();
 });
 
-const FACTS: MemberFacts = { addresses: [], masquerades: [4], rules: [] };
+const FACTS: MemberFacts = { addresses: [], bridgeAddresses: [], masquerades: [4], rules: [] };
 
 it('reads another member again after a minute, a failure, or a change of a listed host’s rules', async () => {
   let now = 0;
