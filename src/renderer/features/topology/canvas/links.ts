@@ -32,7 +32,10 @@ export interface Link {
 /** Returns the line of a link between the boxes of its ends. */
 export function lineOf({ kind, detour }: Link, a: Box, b: Box): Drawn {
   if (kind === 'wan') return arc(a, b);
-  return detour === undefined ? straight(a, b) : bent(a, b, detour);
+  if (detour !== undefined) return bent(a, b, detour);
+  // Cards in one row differ in height, and their link stays level.
+  const level = a.y === b.y ? { height: Math.min(a.height, b.height) } : {};
+  return straight({ ...a, ...level }, { ...b, ...level });
 }
 
 /** Returns the pair with two given names, in either order. */
