@@ -411,6 +411,8 @@ export interface PlanIssue {
   readonly hint?: Message;
   /** For `registrar-socket`: the document does not limit the names that containers may claim. */
   readonly anyName?: true;
+  /** For `at-next-re-creation`: the difference does no harm until then. */
+  readonly harmless?: true;
   /** What the issue announces will stop working on `node`, or without one on every node. The run does not stop for it. */
   readonly affects?: Affected;
 }

@@ -275,4 +275,5 @@ it('says that the first server of a grown cluster could still elect itself', () 
   expect(notes.map(({ message }) => english(message))).toEqual([
     expect.stringMatching(/^node1 .*second, empty cluster/),
   ]);
+  expect(notes[0]).not.toHaveProperty('harmless');
 });

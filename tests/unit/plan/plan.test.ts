@@ -192,6 +192,7 @@ describe('a second apply', () => {
     const plan = planApply(classic, live);
     expect(changeCount(plan)).toBe(0);
     expect(codes(plan, 'note')).toContain('at-next-re-creation');
+    expect(plan.issues.find(({ harmless }) => harmless)?.code).toBe('at-next-re-creation');
   });
 
   it('re-creates one server at a time, the leader last, and verifies quorum at the end', () => {

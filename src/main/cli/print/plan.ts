@@ -166,9 +166,7 @@ function shortIssues({ plan, request }: Shown, style: Style, { checks = [], note
   const isBlocked = blockingIssues(plan).length > 0;
   const hasChanges = changeCount(plan) > 0;
   const keyOf = ({ message }: ShownIssue): string => style.say(message);
-  // Without a hint, this note is about a difference that has no effect.
-  const isDetail = ({ code, hint }: ShownIssue): boolean =>
-    hasChanges && code === 'at-next-re-creation' && hint === undefined;
+  const isDetail = ({ harmless }: ShownIssue): boolean => hasChanges && harmless === true;
   const issues = [...furtherIssues(checks, plan), ...issuesToShow(plan, request)].filter(
     (issue) => issue.severity !== 'note' || !(isBlocked || isDetail(issue) || noted?.has(keyOf(issue))),
   );

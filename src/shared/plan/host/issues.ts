@@ -60,7 +60,10 @@ export const changeableWorkdir = (
   changeable: string,
 ): { readonly message: Message; readonly hint: Message } => ({
   message: msg`Another user can change ${changeable}, and could redirect what root writes to ${workdir}`,
-  hint: msg`Choose a working directory that only root can change, or correct the owner and mode of ${changeable}.`,
+  hint: offering(
+    msg`Choose a working directory that only root can change, or correct the owner and mode of ${changeable}.`,
+    'workdir',
+  ),
 });
 
 /** Returns the blocker for a host whose working directory another user can change; none if only root can. */

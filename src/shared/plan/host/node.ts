@@ -155,6 +155,7 @@ function containerIssues(
   return [
     {
       ...note,
+      harmless: true,
       message: msg`${node.node}: the bootstrap flags differ from the document; this has no effect until the container is next recreated`,
     },
   ];
