@@ -58,7 +58,7 @@ export const HINT_EDITS: Readonly<Record<EditName, HintEdit>> = {
   'registrar-image': values(msg`Use the default image`, { 'registerContainers.image': undefined }),
   'registrar-services': field('registerContainers.services'),
   'rejoin-age': field('serverRejoinAgeMax'),
-  'script-checks': field('scriptChecks'),
+  'script-checks': inText('scriptChecks'),
   secure: field('secure'),
   'secure-acl': onAgain('secure.acl'),
   'secure-gossip': onAgain('secure.gossip'),

@@ -1,6 +1,6 @@
 import { Button } from '@mantine/core';
 import { ChevronRight } from 'lucide-react';
-import type { ReactNode } from 'react';
+import type { MouseEvent, ReactNode } from 'react';
 import { canRun, runnableHint } from '../../../shared/availability.js';
 import type { Observation } from '../../../shared/doctor/types.js';
 import type { ShownFinding } from '../../../shared/ipc/doctor.js';
@@ -10,7 +10,7 @@ import { showPlace } from '../../commands/remedies.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { offers } from '../../stores/connection.js';
 import { useRun } from '../../stores/run.js';
-import { closeDialog } from '../../stores/ui.js';
+import { closeDialog, useUi } from '../../stores/ui.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { EditButtons } from '../../ui/EditButtons.js';
 import { HintButtons } from '../../ui/HintButtons.js';
@@ -31,13 +31,17 @@ export interface FindingProps {
   onRepair(finding: ShownFinding): void;
 }
 
-/** Closes the dialog when one of these buttons is clicked, because their pages lie behind it. */
+/**
+ * Closes the dialog after one of these buttons has acted, because their pages lie behind it. Closing it first would remove the button before it
+ * gets the click.
+ */
 function LeavesDialog({ children }: { readonly children: ReactNode }) {
-  return (
-    <div onClickCapture={({ target }) => (target as Element).closest('button') && closeDialog()}>
-      {children}
-    </div>
-  );
+  const leave = ({ target }: MouseEvent): void => {
+    // The button may have opened another dialog.
+    if ((target as Element).closest('button') && useUi.getState().dialog?.kind === 'doctor') closeDialog();
+  };
+  // biome-ignore lint/a11y: the buttons are the controls, and a key press on one is a click too
+  return <div onClick={leave}>{children}</div>;
 }
 
 /** Shows a cause with its evidence and next step, and its symptoms folded below it. */
