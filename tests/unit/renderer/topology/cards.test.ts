@@ -1,12 +1,13 @@
 /** What a card lists of its node. */
 import { describe, expect, it } from 'vitest';
 import { arrange } from '../../../../src/renderer/features/topology/canvas/arrange.js';
+import { hasFoot } from '../../../../src/renderer/features/topology/canvas/card-rows.js';
 import { compactTone, countText } from '../../../../src/renderer/features/topology/canvas/card-text.js';
 import { flowNodes, withOpened } from '../../../../src/renderer/features/topology/canvas/flow.js';
-import type { View } from '../../../../src/renderer/features/topology/canvas/graph.js';
 import { hostsInView, openedIn } from '../../../../src/renderer/features/topology/canvas/in-view.js';
 import { LIST_CARD } from '../../../../src/renderer/features/topology/canvas/layout.js';
 import { footText, rowText } from '../../../../src/renderer/features/topology/canvas/row-text.js';
+import type { View } from '../../../../src/renderer/features/topology/canvas/view.js';
 import type { ListedContainer } from '../../../../src/shared/capabilities/registrar/live/containers.js';
 import type { CheckStatus, LiveState } from '../../../../src/shared/live/index.js';
 import type { FailedContainer } from '../../../../src/shared/live/survey.js';
@@ -102,7 +103,7 @@ const cardsOf = (view: View, areas = AREAS) => flowNodes(areas, view).filter((no
 function lines(...sources: Parameters<typeof viewOf>): string[] {
   const list = cardsOf(viewOf(...sources))[0]?.data.list;
   if (list === undefined) throw new Error('The card has no list.');
-  const foot = list.more !== undefined || list.unread ? [english(footText(list)[1])] : [];
+  const foot = hasFoot(list) ? [english(footText(list)[1])] : [];
   return [...list.rows.map((row) => rowText(row, english)), ...foot];
 }
 
@@ -214,13 +215,20 @@ describe('what could not be read', () => {
     ]);
   });
 
+  it('is named if it is the catalog', () => {
+    const unread = liveStateOf(withReadings(healthy(), { instances: failed('refused') }));
+    expect(lines(unread)).toEqual(['The services could not be read']);
+  });
+
   it('is never healthy', () => {
     const unread = withReadings(healthy(), {
       instances: complete([{ service: 'web', id: 'web', node: 'node1', address: '', port: 80, tags: [] }]),
       checks: failed('refused'),
     });
-    for (const state of [{ ...web, staleSince: web.asOf }, liveStateOf(unread)])
-      expect(lines(state)).toEqual(['web.service.consul:80, Unknown']);
+    const leaderless = { ...web, datacenters: web.datacenters.map((one) => ({ ...one, leader: null })) };
+    for (const state of [{ ...web, staleSince: web.asOf }, liveStateOf(unread), leaderless])
+      expect(lines(state)[0]).toBe('web.service.consul:80, Unknown');
+    expect(cardsOf({ ...viewOf(web), watching: false })[0]?.data.list?.rows[0]?.state).toBe('unknown');
     // The host's agent says that it passes, but the catalog does not have it.
     expect(lines(live([]), [labeled('web', 'cluster')])).toEqual(['web.service.consul, Unknown, private']);
   });

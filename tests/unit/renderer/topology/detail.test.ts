@@ -13,7 +13,7 @@ import {
   withSelection,
 } from '../../../../src/renderer/features/topology/canvas/flow.js';
 import { overlaps } from '../../../../src/renderer/features/topology/canvas/geometry.js';
-import type { View } from '../../../../src/renderer/features/topology/canvas/graph.js';
+import type { View } from '../../../../src/renderer/features/topology/canvas/view.js';
 import { readModel } from '../../../../src/shared/topology/index.js';
 import { documentOf } from '../../../bench/lib/documents.mjs';
 

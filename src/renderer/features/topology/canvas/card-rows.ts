@@ -36,16 +36,17 @@ export interface CardList {
   readonly rows: readonly Row[];
   /** The number of rows that do not fit, and the worst of their states. */
   readonly more: { readonly count: number; readonly state: WorkloadState } | undefined;
-  /** The host's containers could not be read. */
-  readonly unread: boolean;
+  /** What could not be read, so that the list may be incomplete. */
+  readonly unread: 'containers' | 'services' | undefined;
 }
 
 export interface ListContext {
   readonly liveState: LiveState | null;
   readonly datacenter: string;
   readonly node: string;
+  /** The states in the catalog may be outdated. */
   readonly stale: boolean;
-  readonly unread: boolean;
+  readonly unread: CardList['unread'];
 }
 
 /** Widest first. A port that is known to be open is worse than an unknown one. */
@@ -58,7 +59,7 @@ const certainReach = ({ reach = 'unknown', uncheckedHosts }: Partial<PortReach>)
 
 function reachOf(replicas: readonly Workload[], context: ListContext): RowReach | undefined {
   const { liveState, datacenter, node, unread } = context;
-  if (unread) return { reach: 'unknown', admitted: [], isReported: false };
+  if (unread === 'containers') return { reach: 'unknown', admitted: [], isReported: false };
   const all = replicas.flatMap(({ reaches = [] }) => reaches);
   if (all.length === 0) return undefined;
   const found = all.map(certainReach);
@@ -150,7 +151,7 @@ export function listOf(workloads: readonly Workload[], context: ListContext): Ca
   };
 }
 
-export const hasFoot = ({ more, unread }: CardList): boolean => more !== undefined || unread;
+export const hasFoot = ({ more, unread }: CardList): boolean => (more ?? unread) !== undefined;
 
 /** Returns the height of a card with this list. It never exceeds the room that the layout reserves. */
 export function heightOf(list: CardList): number {

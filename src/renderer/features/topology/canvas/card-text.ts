@@ -10,6 +10,7 @@ import type { Tone } from '../../../ui/parts.js';
 import { causeText } from './causes.js';
 import type { Names } from './flow.js';
 import type { AreaData, CardData } from './graph.js';
+import type { AreaServices } from './node-workloads.js';
 import { stateText } from './row-text.js';
 import { isFailure } from './workloads.js';
 
@@ -241,7 +242,7 @@ export function workloadsText({ list, count }: CardData, say: Say): string[] {
 }
 
 /** Returns the summary of a datacenter's services: `4 services`, and what is down. */
-export function servicesSummary({ count, down }: NonNullable<AreaData['services']>): [Message, Message?] {
+export function servicesSummary({ count, down }: AreaServices): [Message, Message?] {
   const all = plural(count, msg`1 service`, msg`${count} services`);
   if (down.length === 0) return [all];
   return [all, plural(down.length, msg`${down[0] ?? ''} is down`, msg`${down.length} services are down`)];

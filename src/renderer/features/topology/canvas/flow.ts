@@ -13,11 +13,11 @@ import {
   type Ghost,
   ghostsOf,
   heightWith,
-  listAt,
-  type View,
 } from './graph.js';
 import { LIST_CARD } from './layout.js';
 import { type Link, linksOf } from './links.js';
+import { listAt } from './node-workloads.js';
+import type { View } from './view.js';
 
 export type CardNode = Node<CardData, 'card'>;
 export type AreaNode = Node<AreaData, 'area'>;

@@ -1,11 +1,8 @@
 /** Combines the document, live data and running steps into the data of cards and areas. Pure. */
 
-import type { HostContainers } from '../../../../shared/capabilities/registrar/live/containers.js';
 import type { ProblemRow } from '../../../../shared/doctor/overview.js';
-import type { Finding as Fault } from '../../../../shared/doctor/types.js';
 import { groupBy } from '../../../../shared/group-by.js';
 import {
-  type LastObservation,
   type LiveDatacenter,
   type LiveNode,
   type LiveProblem,
@@ -14,18 +11,18 @@ import {
 } from '../../../../shared/live/index.js';
 import { type NodeState, nodeState } from '../../../../shared/live/outline.js';
 import { type Companion, FAILED_COMPANION } from '../../../../shared/live/problems.js';
-import { judgedServices } from '../../../../shared/live/service-health.js';
 import { oncePer } from '../../../../shared/memo.js';
-import type { Plan, StepKind } from '../../../../shared/plan/types.js';
-import type { Draft, DraftHost, DraftNode, Finding } from '../../../../shared/topology/index.js';
+import type { Plan } from '../../../../shared/plan/types.js';
+import type { Draft, DraftNode, Finding } from '../../../../shared/topology/index.js';
 import type { Quorum } from '../../../../shared/values/index.js';
 import type { NodeOperation } from '../../../commands/nodes.js';
 import type { StepRun } from '../../../stores/step-run.js';
 import { PAD, type PlacedArea, type PlacedNode } from './arrange.js';
-import { type CardList, heightOf, listOf } from './card-rows.js';
+import { heightOf } from './card-rows.js';
 import { type Cause, causeAt } from './causes.js';
-import { CARD, COMPACT, LIST_CARD, MAX_LINKED } from './layout.js';
-import { isFailure, type Sources, workloadsOf } from './workloads.js';
+import { CARD, COMPACT, MAX_LINKED } from './layout.js';
+import { type AreaServices, type NodeWorkloads, servicesIn, workloadsAt } from './node-workloads.js';
+import { type Activity, liveOf, staleIn, type View } from './view.js';
 
 /** Live data that a card shows; limited to this, so that a card re-renders only if it looks different. */
 type CardLive = Pick<LiveNode, 'status' | 'leader' | 'version' | 'container'> & {
@@ -35,7 +32,7 @@ type CardLive = Pick<LiveNode, 'status' | 'leader' | 'version' | 'container'> & 
   readonly maintenance: string | undefined;
 };
 
-export interface CardData {
+export interface CardData extends NodeWorkloads {
   readonly [key: string]: unknown;
   readonly kind: 'card';
   readonly name: string;
@@ -67,10 +64,6 @@ export interface CardData {
   readonly checkFailed?: true;
   /** Present if its agent is imported and not adopted yet. */
   readonly unmanaged?: true;
-  /** Present if it lists what runs on its node. A compact card has a list while it is open. */
-  readonly list?: CardList;
-  /** For a compact card: the number of its workloads, and of those that fail. Absent if it has none. */
-  readonly count?: { readonly all: number; readonly failing: number };
   /** The names that are down and have an instance here, separated by commas. */
   readonly namesDown?: string;
   /** Its critical checks are all muted or excused. */
@@ -93,32 +86,9 @@ export interface AreaData {
   readonly leaderless: boolean;
   /** Current state of the voters; null if unknown. */
   readonly quorum: Quorum | null;
-  /** Present if it has services: their number, and the names that are down. */
-  readonly services?: { readonly count: number; readonly down: readonly string[] };
+  readonly services?: AreaServices;
   /** Present if its cards leave room at its bottom: the height of its outline. */
   readonly outline?: number;
-}
-
-export interface View extends LastObservation {
-  readonly hosts: readonly DraftHost[];
-  readonly doing: readonly Activity[];
-  /** Number of errors by path, e.g. `datacenters.0.nodes.1`. */
-  readonly errors: Readonly<Record<string, number>>;
-  /** Names of the hosts with a failed check. */
-  readonly failedHosts?: readonly string[];
-  /** The cluster's problems, without the changes that are not applied yet. */
-  readonly problems?: readonly ProblemRow[];
-  /** Running operations by node name. */
-  readonly operations?: ReadonlyMap<string, NodeOperation>;
-  /** What a diagnosis found, and still holds. */
-  readonly faults?: readonly Fault[];
-  /** The containers of the hosts whose cards are in view, by host. */
-  readonly containers?: ReadonlyMap<string, HostContainers | 'failed'>;
-}
-
-/** Returns the live data of an area; undefined if there is none. */
-export function liveOf(view: View, area: PlacedArea): LiveDatacenter | undefined {
-  return view.liveState?.datacenters.find((dc) => dc.name === area.draft.name);
 }
 
 const shownOf = (node: LiveNode, datacenter: LiveDatacenter): CardLive => ({
@@ -130,10 +100,6 @@ const shownOf = (node: LiveNode, datacenter: LiveDatacenter): CardLive => ({
   critical: node.checks.critical,
   maintenance: node.maintenance,
 });
-
-const staleIn = (view: View, area: PlacedArea): boolean =>
-  view.liveState !== null &&
-  (view.liveState.staleSince !== null || (liveOf(view, area)?.staleSince ?? null) !== null);
 
 /** Returns a lookup function backed by a cached index: each card searches among thousands of items. */
 function indexed<S extends object, T>(index: (source: S) => ReadonlyMap<string, readonly T[]>) {
@@ -187,37 +153,6 @@ const criticalAt = indexed((problems: readonly LiveProblem[]) =>
     ({ datacenter, node }) => `${datacenter}/${node}`,
   ),
 );
-
-type Place = Pick<DraftNode, 'name' | 'host' | 'services'>;
-
-const sourcesOf = ({ name = '', services }: Place, area: PlacedArea, { liveState }: View): Sources => ({
-  liveState,
-  datacenter: area.draft.name ?? '',
-  node: name,
-  declared: services,
-});
-
-export function listAt(place: Place, area: PlacedArea, view: View): CardList {
-  const read = view.containers?.get(place.host ?? '');
-  const listing = read === 'failed' ? undefined : read;
-  const unread = read === 'failed' || (listing?.problem !== undefined && listing.containers.length === 0);
-  const sources = { ...sourcesOf(place, area, view), listing };
-  return listOf(workloadsOf(sources), { ...sources, stale: staleIn(view, area), unread });
-}
-
-/** Returns what a card shows of its workloads. */
-function workloadsAt(
-  place: Place,
-  area: PlacedArea,
-  view: View,
-  compact: boolean,
-): Pick<CardData, 'list' | 'count'> {
-  if (area.card !== LIST_CARD) return {};
-  if (!compact) return { list: listAt(place, area, view) };
-  const all = workloadsOf(sourcesOf(place, area, view));
-  const failing = all.filter(({ state }) => isFailure(state)).length;
-  return all.length === 0 ? {} : { count: { all: all.length, failing } };
-}
 
 export const drawnHeight = ({ list, compact }: CardData): number =>
   compact ? COMPACT.height : list === undefined ? CARD.height : heightOf(list);
@@ -339,17 +274,6 @@ export function areaDataOf(area: PlacedArea, view: View): AreaData {
   };
 }
 
-function servicesIn(area: PlacedArea, view: View): Pick<AreaData, 'services'> {
-  if (view.liveState === null || staleIn(view, area)) return {};
-  const services = judgedServices(view.liveState.services, view.liveState.verdicts).filter(
-    ({ datacenter, name }) => datacenter === area.draft.name && name !== 'consul',
-  );
-  const down = services.flatMap(({ name, verdict }) =>
-    verdict?.state !== 'down' || verdict.muted ? [] : [[...verdict.tags.slice(0, 1), name].join('.')],
-  );
-  return services.length === 0 ? {} : { services: { count: services.length, down } };
-}
-
 /** Returns the number of errors of each node, including those of its host, by the node's path: `datacenters.0.nodes.1`. */
 export function errorsByNode(draft: Draft, findings: readonly Finding[]): Record<string, number> {
   const counts: Record<string, number> = {};
@@ -365,16 +289,6 @@ export function errorsByNode(draft: Draft, findings: readonly Finding[]): Record
     for (const node of nodesOn(draft, host)) add(node.path.join('.'));
   }
   return counts;
-}
-
-export interface Activity {
-  readonly host: string;
-  /** undefined: the activity concerns the whole host. */
-  readonly node: string | undefined;
-  readonly kind: StepKind;
-  readonly state: 'running' | 'failed';
-  /** 0..100; null if unknown. */
-  readonly percent: number | null;
 }
 
 /**

@@ -3,8 +3,8 @@
 import { rttText } from '../../../../shared/text/index.js';
 import type { PlacedArea, PlacedNode } from './arrange.js';
 import { arc, type Box, bent, type Drawn, detourAround, straight } from './geometry.js';
-import { liveOf, type View } from './graph.js';
 import { MAX_LINKED } from './layout.js';
+import { liveOf, type View } from './view.js';
 
 /** With more clients than this, no client links are drawn: the area shows where they belong. */
 export const MAX_LINES = 12;

@@ -69,10 +69,14 @@ export function rowText(row: Row, say: Say): string {
 
 /** Returns the last line of a list that is not complete. */
 export function footText({ more, unread }: CardList): readonly [Tone, Message] {
-  if (more === undefined) return ['muted', msg`The containers could not be read`];
+  if (more === undefined)
+    return [
+      'muted',
+      unread === 'services' ? msg`The services could not be read` : msg`The containers could not be read`,
+    ];
   const { count, state } = more;
   if (isFailure(state)) return ['bad', msg`${count} more, with failures`];
-  if (unread) return ['muted', msg`${count} more; the containers could not be read`];
+  if (unread !== undefined) return ['muted', msg`${count} more; some could not be read`];
   if (state === 'warning') return ['warn', msg`${count} more, with warnings`];
   return ['accent', state === 'passing' ? msg`${count} more, all passing` : msg`${count} more`];
 }

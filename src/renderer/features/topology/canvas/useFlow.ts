@@ -27,10 +27,11 @@ import {
   withOpened,
   withSelection,
 } from './flow.js';
-import { type Activity, activitiesOf, errorsByNode, type View } from './graph.js';
+import { activitiesOf, errorsByNode } from './graph.js';
 import { openedIn, useContainersInView } from './in-view.js';
 import { areasOf, useCanvas } from './state.js';
 import { useAfterPaint } from './useAfterPaint.js';
+import type { Activity, View } from './view.js';
 
 interface Graph {
   readonly nodes: readonly FlowNode[];
@@ -54,6 +55,7 @@ export function useGraph(): Graph {
   );
   const liveState = useLive((state) => state.liveState);
   const hostPresence = useLive((state) => state.hostPresence);
+  const watching = useLive((state) => state.watching);
   const collapsed = useCanvas((state) => state.collapsed);
   const doing = useActivities();
   const operations = useNodeOperations((state) => state.pending);
@@ -71,6 +73,7 @@ export function useGraph(): Graph {
       hosts,
       liveState,
       hostPresence,
+      watching,
       doing,
       errors,
       operations,
@@ -79,7 +82,19 @@ export function useGraph(): Graph {
       containers,
       failedHosts: failed.map(({ host }) => host),
     }),
-    [hosts, liveState, hostPresence, doing, errors, operations, faults, failed, problems, containers],
+    [
+      hosts,
+      liveState,
+      hostPresence,
+      watching,
+      doing,
+      errors,
+      operations,
+      faults,
+      failed,
+      problems,
+      containers,
+    ],
   );
   const drawn = useKept(useMemo(() => flowNodes(areas, view), [areas, view]));
   const nodes = useMemo(

@@ -8,8 +8,9 @@ import { arrange, type PlacedArea } from '../canvas/arrange.js';
 import { areaSummary } from '../canvas/card-text.js';
 import { asDrawn } from '../canvas/flow.js';
 import type { Box } from '../canvas/geometry.js';
-import { areaDataOf, cardOf, ghostsOf, heightWith, type View } from '../canvas/graph.js';
+import { areaDataOf, cardOf, ghostsOf, heightWith } from '../canvas/graph.js';
 import { type Link, labelOf, lineOf, linksOf } from '../canvas/links.js';
+import type { View } from '../canvas/view.js';
 import { card } from './card.js';
 import { type Colours, DARK, FONT, group, LIGHT, tag, text, xml } from './svg-parts.js';
 

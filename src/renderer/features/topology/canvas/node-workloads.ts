@@ -1,0 +1,77 @@
+/** What the cards and areas show of the services and containers in a view. Pure. */
+import type { LiveProblem } from '../../../../shared/live/index.js';
+import { judgedServices } from '../../../../shared/live/service-health.js';
+import { isUnread } from '../../../../shared/live/status.js';
+import { oncePer } from '../../../../shared/memo.js';
+import type { DraftNode } from '../../../../shared/topology/index.js';
+import type { PlacedArea } from './arrange.js';
+import { type CardList, listOf } from './card-rows.js';
+import { LIST_CARD } from './layout.js';
+import { liveOf, staleIn, type View } from './view.js';
+import { isFailure, type Sources, workloadsOf } from './workloads.js';
+
+export interface NodeWorkloads {
+  /** Present if it lists what runs on its node. A compact card has a list while it is open. */
+  readonly list?: CardList;
+  /** For a compact card: the number of its workloads, and of those that fail. Absent if it has none. */
+  readonly count?: { readonly all: number; readonly failing: number };
+}
+
+export interface AreaServices {
+  readonly count: number;
+  readonly down: readonly string[];
+}
+
+type Place = Pick<DraftNode, 'name' | 'host' | 'services'>;
+
+const sourcesOf = ({ name = '', services }: Place, area: PlacedArea, { liveState }: View): Sources => ({
+  liveState,
+  datacenter: area.draft.name ?? '',
+  node: name,
+  declared: services,
+});
+
+/** The live state keeps the last answers of a datacenter that cannot be read. */
+const unreadIn = oncePer(
+  (problems: readonly LiveProblem[]) =>
+    new Set(
+      problems.flatMap((one) => (isUnread(one) && one.code !== 'access-limited' ? one.datacenter : [])),
+    ),
+);
+
+function catalogOf(view: View, area: PlacedArea): 'current' | 'outdated' | 'unread' {
+  if (view.liveState !== null && unreadIn(view.liveState.problems).has(area.draft.name ?? ''))
+    return 'unread';
+  // Without a leader, the catalog keeps the last results.
+  return staleIn(view, area) || liveOf(view, area)?.leader === null ? 'outdated' : 'current';
+}
+
+export function listAt(place: Place, area: PlacedArea, view: View): CardList {
+  const read = view.containers?.get(place.host ?? '');
+  const catalog = catalogOf(view, area);
+  const unread =
+    read === 'failed' ? 'containers' : catalog === 'unread' && read === undefined ? 'services' : undefined;
+  const sources = { ...sourcesOf(place, area, view), listing: read === 'failed' ? undefined : read };
+  return listOf(workloadsOf(sources), { ...sources, stale: catalog !== 'current', unread });
+}
+
+/** Returns what a card shows of its workloads. */
+export function workloadsAt(place: Place, area: PlacedArea, view: View, compact: boolean): NodeWorkloads {
+  if (area.card !== LIST_CARD) return {};
+  if (!compact) return { list: listAt(place, area, view) };
+  const all = workloadsOf(sourcesOf(place, area, view));
+  const failing = all.filter(({ state }) => isFailure(state)).length;
+  return all.length === 0 ? {} : { count: { all: all.length, failing } };
+}
+
+/** Returns the number of a datacenter's services and the names that are down; nothing if it has none, or they are unknown. */
+export function servicesIn(area: PlacedArea, view: View): { readonly services?: AreaServices } {
+  if (view.liveState === null || catalogOf(view, area) !== 'current') return {};
+  const services = judgedServices(view.liveState.services, view.liveState.verdicts).filter(
+    ({ datacenter, name }) => datacenter === area.draft.name && name !== 'consul',
+  );
+  const down = services.flatMap(({ name, verdict }) =>
+    verdict?.state !== 'down' || verdict.muted ? [] : [[...verdict.tags.slice(0, 1), name].join('.')],
+  );
+  return services.length === 0 ? {} : { services: { count: services.length, down } };
+}
