@@ -29,22 +29,22 @@ describe('the palette', () => {
     await page
       .getByTestId('palette-client')
       .dragTo(area, { targetPosition: { x: (box?.width ?? 100) - 60, y: 40 }, force: true, steps: 8 });
-    await canvas.node('client1').waitFor();
+    await canvas.node('docker04').waitFor();
     await page.getByTestId('host-docker04').waitFor();
     const draft = await saved(app, file);
-    expect(names(draft)).toEqual([['dc1', ['node1', 'node2', 'node3', 'client1']]]);
+    expect(names(draft)).toEqual([['dc1', ['node1', 'node2', 'node3', 'docker04']]]);
     expect(draft.datacenters[0]?.nodes[3]?.role).toBe('client');
   });
 
   it.runIf(more.MORE)('adds a client by keyboard', async ({ app, file, page, canvas }) => {
     await page.getByTestId('palette-server').focus();
     await page.keyboard.press('Enter');
-    await canvas.node('node4').waitFor();
+    await canvas.node('docker04').waitFor();
     await page.getByTestId('palette-datacenter').focus();
     await page.keyboard.press('Space');
     await canvas.datacenter('dc2').waitFor();
     expect(names(await saved(app, file))).toEqual([
-      ['dc1', ['node1', 'node2', 'node3', 'node4']],
+      ['dc1', ['node1', 'node2', 'node3', 'docker04']],
       ['dc2', []],
     ]);
   });
@@ -73,17 +73,17 @@ describe('hosts and the bootstrap flag', () => {
       await page.getByTestId(id).dragTo(canvas.node(node), { force: true, steps: 8 });
     };
     await drop('host-docker04', 'node1');
-    await canvas.node('node4').getByText('192.0.2.14').waitFor();
+    await canvas.node('docker04').getByText('192.0.2.14').waitFor();
     await drop('palette-bootstrap', 'node2');
     await page.getByTestId('flag-node2').waitFor();
     // A node that has no address yet takes the host.
     for (const _ of [1, 2]) await page.getByTestId('palette-client').click();
-    await canvas.node('client1').click();
+    await canvas.node('docker05').click();
     await page.keyboard.press('Delete');
-    await drop('palette-bootstrap', 'client2');
+    await drop('palette-bootstrap', 'docker06');
     await page.getByText('Only a server can have the bootstrap flag.').waitFor();
-    await drop('host-docker05', 'client2');
-    await canvas.node('client2').getByText('docker05').waitFor();
+    await drop('host-docker05', 'docker06');
+    await canvas.node('docker05').getByText('192.0.2.15').waitFor();
     expect(placed(await saved(app, file))).toEqual([...SERVERS, 'docker05 client']);
     expect(await page.getByTestId('legend').textContent()).toMatch(/^LAN gossip.*Bootstrap/);
     await page.getByText('Only a server can have the bootstrap flag.').waitFor({ state: 'detached' });
@@ -92,7 +92,7 @@ describe('hosts and the bootstrap flag', () => {
   it('are placed by keyboard', async ({ app, file, page, canvas }) => {
     await addHosts(app, file);
     await page.getByTestId('host-docker04').press('Enter');
-    await canvas.node('node4').waitFor();
+    await canvas.node('docker04').waitFor();
     const choose = async (item: string): Promise<void> => {
       await page.keyboard.press('Shift+F10');
       const entry = page.getByRole('menuitem', { name: item });
@@ -135,11 +135,11 @@ describe('hosts and the bootstrap flag', () => {
     await keys.activate(free, 'Shift+Tab');
     await select(/, 192\.0\.2\.15$/);
     await keys.activate(part('palette-bootstrap'), 'Shift+Tab');
-    await part('flag-node5').waitFor();
+    await part('flag-docker05').waitFor();
     const draft = await saved(app, file);
     expect(names(draft)).toEqual([
-      ['dc1', ['node1', 'node2', 'node3', 'node5']],
-      ['dc2', ['node4']],
+      ['dc1', ['node1', 'node2', 'node3', 'docker05']],
+      ['dc2', ['docker04']],
     ]);
     expect(draft.datacenters[0]?.nodes.map(({ bootstrap }) => bootstrap)).toEqual([
       false,
@@ -202,9 +202,9 @@ describe('cards', () => {
   it('are copied, deleted, found and named by keyboard', async ({ app, file, page, canvas }) => {
     await canvas.node('node2').click();
     await page.keyboard.press('Control+d');
-    await canvas.node('node4').waitFor();
+    await canvas.node('docker04').waitFor();
     await page.keyboard.press('Delete');
-    await canvas.node('node4').waitFor({ state: 'detached' });
+    await canvas.node('docker04').waitFor({ state: 'detached' });
     await page.keyboard.press('Control+f');
     await page.getByTestId('palette-input').fill('192.0.2.13');
     await page.keyboard.press('Enter');

@@ -1,13 +1,8 @@
 /** Adds items to the canvas by drag and drop or by click; each action is one undo step. */
 import type { Position } from '../../../../shared/ipc/index.js';
 import { msg } from '../../../../shared/text/index.js';
-import {
-  addDatacenter,
-  addNode,
-  assignHost,
-  type NodeRef,
-  setBootstrap,
-} from '../../../../shared/topology/index.js';
+import { addDatacenter, addNode, type NodeRef, setBootstrap } from '../../../../shared/topology/index.js';
+import { moveToHost } from '../../../commands/drawn-nodes.js';
 import { attempt, notify } from '../../../commands/notify.js';
 import { useUi } from '../../../stores/ui.js';
 import { areaIds, areaNear, cardAt, pinned, snap } from './arrange.js';
@@ -101,7 +96,7 @@ export function drop(dragged: Dragged, at: Position): void {
   const card = receivingCard(doc().model.draft, currentAreas(), dragged, at);
   if (card !== undefined) {
     if (dragged.kind === 'host')
-      attempt(() => doc().edit((text) => assignHost(text, card.ref, dragged.host)));
+      attempt(() => doc().edit((text) => moveToHost(text, card.ref, dragged.host)));
     else makeBootstrap(card.ref);
     goTo(card.ref, false);
   } else if (dragged.kind === 'palette') addItem(dragged.item, at);

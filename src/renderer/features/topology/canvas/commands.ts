@@ -148,15 +148,10 @@ function removeSelected(): void {
     remove(selection, []);
     return;
   }
-  const names = selection.map(
-    (item) =>
-      (item.kind === 'host'
-        ? hosts[item.host]
-        : item.kind === 'node'
-          ? nodes[0]
-          : datacenters[item.datacenter]
-      )?.name,
-  );
+  const names = selection.map((item) => {
+    if (item.kind === 'node') return nodes[0]?.host ?? nodes[0]?.name;
+    return (item.kind === 'host' ? hosts[item.host] : datacenters[item.datacenter])?.name;
+  });
   ui().openDialog({
     kind: 'removal',
     name: names.length === 1 ? names[0] : undefined,
