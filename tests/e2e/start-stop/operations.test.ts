@@ -36,6 +36,7 @@ describe('a run that fails on one host', () => {
         .first()
         .waitFor();
       expect(await summary.textContent()).toContain('docker02');
+      await plan.lane('docker02').waitFor();
       await expect.poll(() => plan.lane('docker02').getAttribute('data-state')).toBe('failed');
     } finally {
       await rootScript(topology, 'docker02', 'umount /opt');
@@ -100,7 +101,7 @@ more.describe('a host with drift', () => {
       const drift = page.getByTestId('drift');
       await drift.filter({ hasText: '1 difference from the document' }).waitFor({ timeout: 90_000 });
       await drift.click();
-      await plan.lane('docker02').waitFor();
+      await plan.line('docker02').getByText('a manual edit is overwritten').waitFor();
       await drift.waitFor({ state: 'hidden' });
     } finally {
       await rootScript(topology, 'docker02', `sed -i '$d' ${script}`);
