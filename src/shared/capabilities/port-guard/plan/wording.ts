@@ -65,6 +65,20 @@ export function differenceOf(
   return parts.length === 0 ? ifNone : msg`${joinReasons(parts)}`;
 }
 
+/** Returns how a guard with the wanted ports and sources may still differ. */
+function otherDifference(
+  had: Omit<GuardSettings, 'bridge'>,
+  wanted: GuardSettings,
+  isOutdated: boolean,
+): Message {
+  const unguarded = without(wanted.private?.alsoAt ?? [], had.private?.alsoAt ?? []);
+  if (unguarded.length > 0)
+    return msg`other machines can reach the private ports at ${firstOf(unguarded)} through this host`;
+  const isUpdate =
+    isOutdated && had.api === wanted.api && equal(had.private?.bridges, wanted.private?.bridges);
+  return isUpdate ? msg`another version of the script keeps the ports private` : effectOf(had);
+}
+
 /** Returns how a host's guard differs from a wanted one. */
 export function stateOfGuard(facts: ReachableFacts, wanted: GuardSettings, isOutdated: boolean): Message {
   const { guard, watched, private: privatePorts } = facts.containerApi ?? {};
@@ -78,15 +92,8 @@ export function stateOfGuard(facts: ReachableFacts, wanted: GuardSettings, isOut
   if (installed !== undefined && watched !== true)
     return msg`the rules for the private ports may not persist`;
   if (installed !== undefined) {
-    const isUpdate =
-      isOutdated && installed.api === wanted.api && equal(installed.bridges, wanted.private?.bridges);
-    const unguarded = without(wanted.private?.alsoAt ?? [], installed.alsoAt ?? []);
-    const [update = isUpdate ? msg`another version of the script keeps the ports private` : undefined] =
-      named(
-        unguarded,
-        (addresses) => msg`other machines can reach the private ports at ${addresses} through this host`,
-      );
-    return differenceOf({ api: installed.api, private: installed }, wanted, update);
+    const had = { api: installed.api, private: installed };
+    return differenceOf(had, wanted, otherDifference(had, wanted, isOutdated));
   }
   if (wanted.private !== undefined) return msg`no port is private`;
   return isOutdated && watched === true
