@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import {
   corefile,
+  resolverName,
   upstreamIn,
   withLocalAgent,
 } from '../../../src/shared/capabilities/dns/desired/resolver.js';
@@ -164,6 +165,15 @@ describe('the resolver on new hosts', () => {
       debug: true,
     });
   });
+});
+
+it.each([
+  [[], 'low'],
+  [['shop'], 'medium'],
+])('gives the restart of Docker in a destroy, with the resolver and %j, a %s risk', (others, risk) => {
+  const running = [resolverName(topology.id), ...others].map((name) => ({ name, returns: true }));
+  const [undo] = stepsOfKind(planDestroy(topology, deployed(topology, { running })), 'engine-dns-undo');
+  expect(undo?.risk).toBe(risk);
 });
 
 describe('a running resolver', () => {

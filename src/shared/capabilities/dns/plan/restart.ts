@@ -21,12 +21,13 @@ export const isIdle = (node: DesiredNode, facts: ReachableFacts): boolean =>
   restartsBeforeAgent(node, facts) && facts.dns?.running.length === 0;
 
 /**
- * Returns the risk of a restart of Docker, which is low if no container runs by then.
+ * Returns the risk of a restart of Docker, which is low if no container runs by then, or only the resolver.
  * @param removed the containers that the plan removes before the restart
  */
 export function restartRisk(node: DesiredNode, facts: ReachableFacts, removed: readonly string[] = []): Risk {
+  const unneeded = [...removed, resolverName(node.clusterId)];
   const isEmptied =
-    removed.includes(node.container.name) && facts.dns?.running.every(({ name }) => removed.includes(name));
+    removed.includes(node.container.name) && facts.dns?.running.every(({ name }) => unneeded.includes(name));
   return isIdle(node, facts) || isEmptied === true ? 'low' : 'medium';
 }
 
