@@ -13,10 +13,10 @@ const WAIT_MS = 120_000;
  */
 export async function shopOnGraph(page) {
   const canvas = page.getByTestId('canvas');
-  const start = canvas.getByRole('button', { name: /^(Start|启动)/ });
+  const start = canvas.getByTestId('crash-start');
   await start.waitFor();
-  await canvas.getByText(/^(private|私有)$/).waitFor();
-  await canvas.getByText('redis').waitFor();
+  await canvas.getByTestId('row-db').locator('[data-exposure="private"]').waitFor();
+  await canvas.getByTestId('row-redis').waitFor();
   // Serf needs time to compute network coordinates.
   await canvas.getByText(/\d ms/).first().waitFor();
   return start;
@@ -42,10 +42,10 @@ export async function film({ executable, args, env, folder }) {
     const start = await shopOnGraph(page);
     await shoot('1-crashed');
     await start.click();
-    await page
-      .getByTestId('health')
-      .filter({ hasText: /^(Healthy|健康)/ })
-      .waitFor();
+    await page.locator('[data-testid="start-container"][data-step="answers"]').waitFor();
+    await page.getByTestId('close-start').click();
+    await page.getByRole('dialog').waitFor({ state: 'detached' });
+    await page.locator('[data-testid="row-mailer"][data-state="passing"]').waitFor();
     await shoot('2-repaired');
     await page.getByRole('navigation').getByRole('button', { name: 'Consul UI' }).click();
     const ui = await consulUi(app);
