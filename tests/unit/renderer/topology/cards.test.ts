@@ -139,12 +139,14 @@ describe('a card', () => {
     const read = [
       labeled('worker', 'cluster', {}, 'w-1'),
       labeled('worker', 'network', {}, 'w-2'),
-      ...['shop-cron-1', 'shop-cron-2'].map((name) => container(name, { project: 'shop' })),
+      ...['shop-cron-1', 'shop-cron-2'].map((name) => container(name)),
+      container('shop-cron-3', { image: 'another' }),
     ];
     const state = live(replicas, [crashOf('w-3', 'worker')]);
     expect(lines(state, read)).toEqual([
       'worker.service.consul:80, 3 instances, Crashed 1/3, open to the host’s networks',
       'shop-cron, 2 instances, Not in DNS',
+      'shop-cron-3, Not in DNS',
     ]);
     expect(cardsOf(viewOf(state))[0]?.data.list?.rows[0]?.crash).toMatchObject({
       id: 'id-of-w-3',

@@ -24,7 +24,7 @@ export function CardRows({ data, list }: { readonly data: CardData; readonly lis
       {list.rows.length > 0 && (
         <ul aria-label={say(msg`What runs on ${data.title}`)}>
           {list.rows.map((row) => (
-            <CardRow key={`${row.isService}/${row.name}`} row={row} host={data.host} />
+            <CardRow key={row.key} row={row} host={data.host} />
           ))}
         </ul>
       )}

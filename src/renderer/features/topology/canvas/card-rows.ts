@@ -18,6 +18,7 @@ export interface RowReach {
 
 /** A service, or a container without one, with its replicas on the node. */
 export interface Row {
+  readonly key: string;
   readonly name: string;
   readonly isService: boolean;
   /** What follows the name: `.service.consul:8080`, or the ports of a container, `:6379`. */
@@ -104,11 +105,14 @@ const worstOf = (all: readonly { readonly state: WorkloadState }[]): WorkloadSta
 const shownState = (state: WorkloadState, stale: boolean): WorkloadState =>
   stale && !isFailure(state) ? 'unknown' : state;
 
+const keyOf = ({ isService, name, image = '' }: Workload): string => `${isService} ${name} ${image}`;
+
 function rowOf(replicas: readonly [Workload, ...Workload[]], context: ListContext): Row {
   const [{ name, isService, container }] = replicas;
   const states = replicas.map(({ state }) => ({ state: shownState(state, context.stale) }));
   const state = worstOf(states);
   return {
+    key: keyOf(replicas[0]),
     name: !isService && replicas.length === 1 ? (container ?? name) : name,
     isService,
     rest: restOf(replicas, context),
@@ -120,11 +124,12 @@ function rowOf(replicas: readonly [Workload, ...Workload[]], context: ListContex
   };
 }
 
-/** Failures come first, then warnings, then open ports. Stopped containers come last. */
-function rankOf({ state, reach }: Row): number {
+/** Failures come first, then warnings, then open ports. Containers that nobody can call come last. */
+function rankOf({ state, reach, isService }: Row): number {
   if (isFailure(state) || state === 'warning') return STATES.indexOf(state) - STATES.length;
-  if (state === 'stopped') return 2;
-  return reach !== undefined && OPEN.includes(reach.reach) ? 0 : 1;
+  if (state === 'stopped') return 3;
+  if (reach === undefined) return isService ? 1 : 2;
+  return OPEN.includes(reach.reach) ? 0 : 1;
 }
 
 const byName = new Intl.Collator('en', { numeric: true });
@@ -133,7 +138,7 @@ const byName = new Intl.Collator('en', { numeric: true });
 export const linesOf = ({ crash }: Row): number => (crash === undefined ? 1 : 2);
 
 export function listOf(workloads: readonly Workload[], context: ListContext): CardList {
-  const all = [...groupBy(workloads, ({ name, isService }) => `${isService}/${name}`).values()]
+  const all = [...groupBy(workloads, keyOf).values()]
     .map((replicas) => rowOf(replicas, context))
     .sort((a, b) => rankOf(a) - rankOf(b) || byName.compare(a.name, b.name));
   let lines = 0;

@@ -24,7 +24,7 @@ const STATE_WORDS: Readonly<Record<WorkloadState, readonly [Tone, Message]>> = {
   none: ['muted', NO_CHECK],
   running: ['muted', msg`Not in DNS`],
   passing: ['good', msg`Passing`],
-  stopped: ['muted', msg`Stopped`],
+  stopped: ['muted', msg`Not running`],
 };
 
 export const toneOfState = (state: WorkloadState): Tone => STATE_WORDS[state][0];

@@ -39,8 +39,9 @@ export type Crash = Omit<CrashedContainer, 'services'>;
 
 /** An instance of a service, or a container that provides none. */
 export interface Workload {
-  /** Replicas have the same one. */
+  /** Replicas have the same name, and the same image if they provide no service. */
   readonly name: string;
+  readonly image?: string;
   readonly isService: boolean;
   readonly state: WorkloadState;
   /** Its container's name, if that is known. */
@@ -145,10 +146,11 @@ function crashes(
 }
 
 function withoutService(container: ListedContainer): Workload {
-  const { name, project, state, refused, ports = [] } = container;
+  const { name, image, state, refused, ports = [] } = container;
   return {
-    // Compose numbers the replicas of a service.
-    name: project === undefined ? name : name.replace(/[-_]\d+$/, ''),
+    // Replicas differ only in their number.
+    name: name.replace(/[-_]\d+$/, ''),
+    image,
     isService: false,
     state: refused ? 'unregistered' : state === 'running' ? 'running' : 'stopped',
     container: name,
