@@ -46,7 +46,7 @@ describe('the lifecycle of a cluster in the app', () => {
   it('deploys the cluster, and reports when quorum was reached', async ({ page, plan }) => {
     expect(await plan.apply()).toBe('done');
     expect(await page.getByTestId('time-to-quorum').textContent()).toMatch(
-      /dc1: quorum after [\d.]+ m?s, leader node[123]/,
+      /dc1: quorum after [\d.]+ m?s, leader docker0[123]/,
     );
     for (const host of ['docker01', 'docker02', 'docker03'])
       await expect.poll(() => plan.lane(host).getAttribute('data-state')).toBe('done');

@@ -15,6 +15,7 @@ import { planGoingBack } from '../../commands/commands.js';
 import { runDisplayedPlan } from '../../commands/plan-action.js';
 import { useSay } from '../../i18n/index.js';
 import { useDocument, validTopology } from '../../stores/document.js';
+import { machineOf } from '../../stores/machines.js';
 import { canApply, isDestructive, useRun } from '../../stores/run.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { HintButtons } from '../../ui/HintButtons.js';
@@ -104,7 +105,7 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
         {Object.entries(summary.quorumMs ?? {}).map(([datacenter, ms]) => (
           <p key={datacenter} data-testid="time-to-quorum">
             {say(
-              msg`${datacenter}: quorum after ${durationText(ms)}, leader ${summary.leader?.[datacenter] ?? '–'}`,
+              msg`${datacenter}: quorum after ${durationText(ms)}, leader ${machineOf(summary.leader?.[datacenter] ?? '–')}`,
             )}
           </p>
         ))}

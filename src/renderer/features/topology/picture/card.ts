@@ -2,7 +2,7 @@
 import { msg } from '../../../../shared/text/index.js';
 import type { Say } from '../../../i18n/index.js';
 import type { Tone } from '../../../ui/parts.js';
-import type { CardList } from '../canvas/card-rows.js';
+import { type CardList, hasFoot } from '../canvas/card-rows.js';
 import { compactTone, placeOf, statusLine, titleOf } from '../canvas/card-text.js';
 import { type CardData, drawnHeight } from '../canvas/graph.js';
 import { LIST } from '../canvas/layout.js';
@@ -23,7 +23,7 @@ const rule = (y: number, width: number, c: Colours): string =>
   `<path d="M 12 ${y} H ${width - 12}" stroke="${c.line}"/>`;
 
 function rows(list: CardList, width: number, { c, say }: Brush): string {
-  if (list.rows.length === 0) return '';
+  if (list.rows.length === 0 && !hasFoot(list)) return '';
   const middleOf = (index: number): number => LIST.head + (index + 0.5) * LIST.line;
   const lines = list.rows.map((row, index) => {
     const [y, tone] = [middleOf(index), toneOfState(row.state)];
@@ -34,13 +34,13 @@ function rows(list: CardList, width: number, { c, say }: Brush): string {
 ${text(28, y + 4, name, { size: 12, fill: c.text, width: end - 34 })}
 ${text(end, y + 4, state, { size: 11, fill: tone === 'muted' ? c.muted : c[tone] })}`;
   });
-  const foot =
-    list.more && text(28, middleOf(lines.length), say(footText(list)[1]), { size: 11.5, fill: c.muted });
-  return [rule(LIST.head - 2, width, c), ...lines, foot ?? ''].join('\n');
+  const foot = hasFoot(list) ? say(footText(list)[1]) : '';
+  lines.push(text(28, middleOf(lines.length), foot, { size: 11.5, fill: c.muted }));
+  return [rule(LIST.head - 2, width, c), ...lines].join('\n');
 }
 
 /** The status of a card with a list is beside its title. */
-const STATUS_WIDTH = 132;
+const STATUS_WIDTH = 140;
 
 export function card(data: CardData, width: number, brush: Brush): string {
   const { c, say } = brush;
@@ -72,5 +72,5 @@ ${data.flag ? flag(head - 24 - (leader ? 24 : 0), 10, c) : ''}
 ${leader ? crown(head - 27, 10, c) : ''}
 ${data.list === undefined ? rule(height - 29, width, c) : rows(data.list, width, brush)}
 ${dot(at.x, at.y, colourOf(data.stale ? 'muted' : tone, c))}
-${text(at.x + 12.5, at.y + 4, words, { size: 12, fill: tone === 'bad' ? c.bad : c.muted, width: width - at.x - 20 })}`;
+${text(at.x + 12.5, at.y + 4, words, { size: 12, fill: tone === 'bad' ? c.bad : c.muted, width: width - at.x - 12 })}`;
 }
