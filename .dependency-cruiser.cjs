@@ -65,6 +65,8 @@ module.exports = {
           // They deregister an instance with the registrar's operation, and check whether it would return.
           '^src/main/operations/(deregister|doctor-fix)/',
           '^src/main/operations/maintenance/instances/',
+          // It starts only a container that the registrar knows to have crashed.
+          '^src/main/operations/start-container/',
         ],
       },
       to: { path: '^src/(shared|main)/capabilities/', pathNot: contract },

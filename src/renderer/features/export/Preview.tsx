@@ -7,10 +7,10 @@ import { copyText, notify } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useAction } from '../../lib/tasks.js';
+import { useCardLists } from '../../stores/card-lists.js';
 import { documentName, useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { ActionButton } from '../../ui/buttons.js';
-import { useCanvas } from '../topology/canvas/state.js';
 import { pictureOf } from '../topology/picture/index.js';
 import styles from './export.module.css';
 import { highlight, languageOf, type PictureFormat } from './formats.js';
@@ -91,7 +91,7 @@ export function Picture({ kind }: { readonly kind: PictureFormat }) {
   const layout = useDocument((state) => state.layout);
   const name = useDocument(documentName);
   const liveState = useLive((state) => state.liveState);
-  const lists = useCanvas((state) => state.lists);
+  const lists = useCardLists();
   const svg = useMemo(
     () => pictureOf(model, layout, liveState, dark, lists),
     [model, layout, liveState, dark, lists],

@@ -4,14 +4,12 @@ import { useEffect } from 'react';
 import { create } from 'zustand';
 import { shallow } from 'zustand/shallow';
 import type { Layout, Position } from '../../../../shared/ipc/index.js';
-import { clusterPresence } from '../../../../shared/live/index.js';
-import { oncePer } from '../../../../shared/memo.js';
 import type { Draft, NodeRef } from '../../../../shared/topology/index.js';
 import { notifyError } from '../../../commands/notify.js';
 import { call } from '../../../lib/ipc.js';
+import { useCardLists } from '../../../stores/card-lists.js';
 import { openClusterId } from '../../../stores/cluster-id.js';
 import { useDocument } from '../../../stores/document.js';
-import { useLive } from '../../../stores/live.js';
 import { drawnDraft } from '../../../stores/members.js';
 import { type Selected, useUi } from '../../../stores/ui.js';
 import { areaIds, arrange, nodeIds, type PlacedArea, settle } from './arrange.js';
@@ -26,8 +24,6 @@ export interface Copied {
 interface CanvasStore {
   /** Ids of areas whose clients are hidden. */
   readonly collapsed: ReadonlySet<string>;
-  /** Whether the cards list what runs on their nodes. It stays on while the document is open, so that no outage changes the layout. */
-  readonly lists: boolean;
   readonly clipboard: readonly Copied[];
   /** Id of the card or area that would receive the dragged item if it were dropped now. */
   readonly target: string | null;
@@ -46,7 +42,6 @@ interface CanvasStore {
 
 export const useCanvas = create<CanvasStore>((set, get) => ({
   collapsed: new Set(),
-  lists: false,
   clipboard: [],
   target: null,
   reveal: null,
@@ -79,31 +74,6 @@ useDocument.subscribe(({ key, layout }, before) => {
   });
 });
 
-const declaresServices = oncePer(({ datacenters }: Draft): boolean =>
-  datacenters.some(({ nodes }) => nodes.some(({ services }) => services.length > 0)),
-);
-
-function hasWorkloads(): boolean {
-  const { shown, valid } = doc();
-  const live = useLive.getState();
-  return (
-    declaresServices(shown.draft) ||
-    live.liveState?.verdicts !== undefined ||
-    live.liveState?.services.some(({ name }) => name !== 'consul') === true ||
-    (valid?.topology.registerContainers !== undefined && clusterPresence(live) === 'present')
-  );
-}
-
-function followWorkloads(isSameDocument = true): void {
-  const before = useCanvas.getState().lists;
-  const lists = (isSameDocument && before) || hasWorkloads();
-  if (lists !== before) useCanvas.setState({ lists });
-}
-
-followWorkloads();
-useDocument.subscribe(({ key }, before) => followWorkloads(key === before.key));
-useLive.subscribe(() => followWorkloads());
-
 let arranged: { readonly inputs: readonly unknown[]; readonly areas: PlacedArea[] } | undefined;
 
 /** Returns what {@link arrange} does. The last result is kept, because an action and the next render both need it. */
@@ -114,8 +84,7 @@ export function areasOf(...inputs: Required<Parameters<typeof arrange>>): Placed
 }
 
 export function currentAreas(): PlacedArea[] {
-  const { collapsed, lists } = useCanvas.getState();
-  return areasOf(drawnDraft(), doc().layout, collapsed, lists);
+  return areasOf(drawnDraft(), doc().layout, useCanvas.getState().collapsed, useCardLists.getState());
 }
 
 export function idOf(ref: NodeRef): string | undefined {

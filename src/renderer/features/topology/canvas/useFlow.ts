@@ -4,6 +4,7 @@ import { applyNodeChanges, type NodeChange } from '@xyflow/react';
 import { useCallback, useLayoutEffect, useMemo, useRef, useState } from 'react';
 import { reuse } from '../../../../shared/live/index.js';
 import { useNodeOperations } from '../../../commands/nodes.js';
+import { useCardLists } from '../../../stores/card-lists.js';
 import { useDoctor } from '../../../stores/doctor.js';
 import { useDocument } from '../../../stores/document.js';
 import { useFailedChecks } from '../../../stores/host-problems.js';
@@ -59,7 +60,7 @@ export function useGraph(): Graph {
   const collapsed = useCanvas((state) => state.collapsed);
   const doing = useActivities();
   const operations = useNodeOperations((state) => state.pending);
-  const lists = useCanvas((state) => state.lists);
+  const lists = useCardLists();
   const areas = useMemo(() => areasOf(draft, layout, collapsed, lists), [draft, layout, collapsed, lists]);
   const opened = useMemo(() => openedIn(areas, selection), [areas, selection]);
   const containers = useContainersInView(areas, opened);

@@ -2,6 +2,7 @@
 
 import { useNodesInitialized, useReactFlow, useStore, useStoreApi, type Viewport } from '@xyflow/react';
 import { useCallback, useEffect, useRef } from 'react';
+import { useCardLists } from '../../../stores/card-lists.js';
 import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
 import { isNarrow } from '../panels.js';
@@ -38,7 +39,7 @@ export function useCanvasView(current: boolean): void {
   useEffect(() => {
     if (shown.current !== null && !useCanvas.getState().moved) fit({ readable: true });
   }, [width, height, fit]);
-  const lists = useCanvas((state) => state.lists);
+  const lists = useCardLists();
   const fitted = useRef(lists);
   useEffect(() => {
     if (lists === fitted.current) return;
