@@ -91,7 +91,7 @@ it('opens a cluster by address, and shows what its token allows', async () => {
     60_000,
     async () => JSON.parse(await agent.http('GET', 'catalog/service/web')).length > 0,
   );
-  await part('inspector').getByRole('button', { name: 'web' }).click();
+  await part('inspector').getByRole('button', { name: 'web', exact: true }).click();
   await part('service-web').waitFor();
   expect(await app.saved(file)).toBe(text);
   await page.getByText('Look up', { exact: true }).click();
