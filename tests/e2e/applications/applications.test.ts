@@ -6,6 +6,7 @@ import { afterEarlierTests, more } from '../../integration/steps.js';
 import { CONSUL, rangeDocument, rootScript } from '../../integration/support.js';
 import { withSteadyLeader } from '../../shortcuts.js';
 import { appOnRange } from '../fixture.js';
+import { DoctorDialog } from '../pages/doctor.js';
 
 withSteadyLeader();
 
@@ -148,6 +149,15 @@ it('shows a crashed container with its exit code and its log', async ({ page, ma
 
 const startStep = (page: Page, step: string): Locator =>
   page.locator(`[data-testid="start-container"][data-step="${step}"]`);
+
+it('offers Start and Logs in the diagnosis', async ({ app, page, main }) => {
+  const doctor = new DoctorDialog(app);
+  await main.show('Overview');
+  await doctor.open();
+  await doctor.part('remedy-start-container').waitFor();
+  await doctor.part('remedy-container-log').click();
+  await page.getByTestId('log-lines').getByText('last words').waitFor();
+});
 
 it('starts it from its problem, and shows that its name answers', async ({ page, main }) => {
   await main.show('Overview');

@@ -4,6 +4,8 @@ import type { MouseEvent, ReactNode } from 'react';
 import { canRun, runnableHint } from '../../../shared/availability.js';
 import type { Observation } from '../../../shared/doctor/types.js';
 import type { ShownFinding } from '../../../shared/ipc/doctor.js';
+import type { LiveProblem, Remedy } from '../../../shared/live/index.js';
+import { ownRemedies } from '../../../shared/live/remedies.js';
 import { exactTimeText, msg, plural, timeText } from '../../../shared/text/index.js';
 import { showPlan } from '../../commands/commands.js';
 import { showPlace } from '../../commands/remedies.js';
@@ -13,7 +15,7 @@ import { useRun } from '../../stores/run.js';
 import { closeDialog, useUi } from '../../stores/ui.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { EditButtons } from '../../ui/EditButtons.js';
-import { HintButtons } from '../../ui/HintButtons.js';
+import { HintButtons, RemedyButtons } from '../../ui/HintButtons.js';
 import { Paged } from '../../ui/Paged.js';
 import { withCode } from '../../ui/with-code.js';
 import styles from './doctor.module.css';
@@ -97,17 +99,25 @@ export function Fault({ first, ...props }: FindingProps & { readonly first: bool
 }
 
 interface FactsProps extends Pick<FindingProps, 'asOf' | 'hasDocument'> {
-  readonly finding: Pick<ShownFinding, 'evidence' | 'next'>;
+  readonly finding: Pick<ShownFinding, 'evidence' | 'next' | 'symptoms'>;
 }
 
 const nextOf = ({ finding: { next }, hasDocument }: FactsProps) =>
   hasDocument ? (runnableHint(next, offers()) ?? next) : next;
 
+/** Returns Start and Logs for the crashed container among the symptoms. Several containers are told apart on their own page. */
+function crashRemedies(symptoms: readonly LiveProblem[]): readonly Remedy[] {
+  const [first, ...others] = symptoms.filter(({ container }) => container !== undefined);
+  if (first === undefined) return [];
+  const isOnly = others.every(({ container }) => container?.id === first.container?.id);
+  return isOnly ? ownRemedies(first) : [{ kind: 'containers' }];
+}
+
 /** Shows the evidence of a finding, and its next step. */
 export function Facts(props: FactsProps) {
   const say = useSay();
   const language = useLanguage();
-  const { evidence } = props.finding;
+  const { evidence, symptoms } = props.finding;
   const timeOf = ({ at }: Observation): string =>
     (Math.abs(Date.parse(props.asOf) - Date.parse(at)) < HALF_DAY_MS ? timeText : exactTimeText)(
       at,
@@ -140,6 +150,11 @@ export function Facts(props: FactsProps) {
         {props.hasDocument && canRun('apply', offers()) && (
           <LeavesDialog>
             <EditButtons hint={nextOf(props)} plan={showPlan} />
+          </LeavesDialog>
+        )}
+        {props.hasDocument && (
+          <LeavesDialog>
+            <RemedyButtons remedies={crashRemedies(symptoms)} />
           </LeavesDialog>
         )}
       </dd>
