@@ -59,9 +59,15 @@ export const DEPLOYED = NAMED_SETTINGS.flatMap(({ path: [key = '', inner], label
     : [],
 );
 
-const nodeSubject = ({ name, role }: Node): Subject => ({
-  subject: role === 'server' ? msg`Server ${name}` : msg`Client ${name}`,
-  target: { type: 'node', node: name },
+/** Names the host, and also a node with another name, because the node may be what was renamed. */
+function nodeText({ name, role, host }: Node): Message {
+  if (name === host) return role === 'server' ? msg`Server ${name}` : msg`Client ${name}`;
+  return role === 'server' ? msg`Server ${name} on ${host}` : msg`Client ${name} on ${host}`;
+}
+
+const nodeSubject = (node: Node): Subject => ({
+  subject: nodeText(node),
+  target: { type: 'node', node: node.name },
 });
 
 /** Returns the changes from one topology to another: settings, applications, then nodes with their services. */
@@ -92,7 +98,7 @@ export function pendingChanges(before: Topology, after: Topology): readonly Pend
         [old.services, services],
         ({ id }) => id,
         ({ name, id }) => ({
-          subject: msg`Service ${name} on ${node.name}`,
+          subject: msg`Service ${name} on ${node.host}`,
           target: { type: 'service', node: node.name, id },
         }),
       ),

@@ -58,7 +58,7 @@ it('draws the removal of a node, and discards it', async ({ page, main, canvas, 
   await plan.unfold();
   await page.getByRole('figure', { name: 'Before' }).getByText('Removed').waitFor();
   await main.button('1 pending change').click();
-  await page.getByRole('button', { name: 'Discard: Client node3' }).click();
+  await page.getByRole('button', { name: 'Discard: Client node3 on docker03' }).click();
   await main.button('1 pending change').waitFor({ state: 'detached' });
   await plan.make();
   expect(await plan.counts.textContent()).toBe('0 changes');

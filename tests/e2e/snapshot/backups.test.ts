@@ -56,14 +56,14 @@ describe('a secured cluster', { timeout: 300_000 }, () => {
   it('shows merged logs and filters them', async ({ page, main }) => {
     await main.show('Logs');
     const lines = page.getByTestId('log-lines');
-    for (const node of ['node1', 'node2', 'node3'])
-      await lines.getByText(node, { exact: true }).first().waitFor(LONG);
+    for (const host of ['docker01', 'docker02', 'docker03'])
+      await lines.getByText(host, { exact: true }).first().waitFor(LONG);
     await page.getByRole('combobox', { name: 'Log level' }).click();
     await page.getByRole('option', { name: 'Warnings and errors' }).click();
     await expect.poll(() => lines.textContent()).not.toContain('[INFO]');
     expect(await lines.textContent()).toContain('[WARN]');
     await page.getByTestId('log-nodes').click();
-    await page.getByRole('option', { name: 'node2' }).click();
+    await page.getByRole('option', { name: 'docker02' }).click();
     await page.keyboard.press('Escape');
     await page.getByTestId('restart-node2').waitFor();
   });

@@ -102,7 +102,7 @@ it('lists an edit as a pending change until it is undone', async () => {
   await new CanvasPage(app).node('node3').click();
   await app.page.keyboard.press('Delete');
   await main.button('1 pending change').click();
-  expect(await app.page.getByTestId('pending-list').textContent()).toBe('Server node3Removed');
+  expect(await app.page.getByTestId('pending-list').textContent()).toBe('Server node3 on docker03Removed');
   await app.menu('undo');
   await main.button('1 pending change').waitFor({ state: 'detached' });
 });

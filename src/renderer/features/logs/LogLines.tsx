@@ -1,12 +1,13 @@
 import { memo, useLayoutEffect, useRef, useState } from 'react';
 import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
+import { machineOf } from '../../stores/machines.js';
 import styles from './logs.module.css';
 import type { NodeLine } from './merge.js';
 
 interface LogLinesProps {
   readonly lines: readonly NodeLine[];
-  /** The nodes whose logs are shown. Lines name their node if there are several. */
+  /** The nodes whose logs are shown. Lines name their host if there are several. */
   readonly nodes: readonly string[];
   readonly query: string;
   readonly wrap: boolean;
@@ -25,7 +26,7 @@ export function LogLines({ lines, nodes, query, wrap, follow, empty, label }: Lo
   const say = useSay();
   const box = useRef<HTMLElement>(null);
   const [atEnd, setAtEnd] = useState(true);
-  const width = Math.max(...nodes.map(({ length }) => length));
+  const width = Math.max(...nodes.map((node) => machineOf(node).length));
   // Before the next scroll event, which would take lines that were just inserted for the user scrolling up.
   useLayoutEffect(() => {
     if (follow && atEnd && lines.length > 0) box.current?.scrollTo({ top: box.current.scrollHeight });
@@ -52,7 +53,7 @@ export function LogLines({ lines, nodes, query, wrap, follow, empty, label }: Lo
           key={line.number}
           line={line}
           query={query}
-          label={nodes.length > 1 ? line.node.padEnd(width) : ''}
+          label={nodes.length > 1 ? machineOf(line.node).padEnd(width) : ''}
           colour={nodes.indexOf(line.node) % NODE_COLOURS}
         />
       ))}

@@ -90,6 +90,7 @@ function Logs({ topology }: { readonly topology: Topology }) {
   const filtered = query !== '' || level !== 'debug';
   const failed = [...ended].flatMap(([node, error]) => (error === undefined ? [] : [{ node, error }]));
   const stopped = [...ended].flatMap(([node, error]) => (error === undefined ? node : []));
+  const listed = (some: readonly string[]) => nameList(container ? some : some.map(machineOf));
   const reconnect = <ActionButton label={msg`Reconnect`} size="compact-sm" onClick={() => reload()} />;
   return (
     <div className="view">
@@ -137,7 +138,7 @@ function Logs({ topology }: { readonly topology: Topology }) {
                   ? msg`First ${MAX_NODES} of ${all.length} nodes`
                   : msg`All nodes`,
             )}
-            data={all.map(({ node }) => node)}
+            data={all.map(({ node }) => ({ value: node, label: machineOf(node) }))}
             value={chosen.map(({ node }) => node)}
             onChange={(nodes) => usePages.setState({ logNodes: nodes })}
             data-testid="log-nodes"
@@ -203,7 +204,7 @@ function Logs({ topology }: { readonly topology: Topology }) {
         <div className={styles.error}>
           <ErrorNote error={failed[0].error}>
             <p>
-              {byNode && say(msg`Logs that cannot be read: ${nameList(failed.map(({ node }) => node))}.`)}{' '}
+              {byNode && say(msg`Logs that cannot be read: ${listed(failed.map(({ node }) => node))}.`)}{' '}
               {reconnect}
             </p>
           </ErrorNote>
@@ -214,7 +215,7 @@ function Logs({ topology }: { readonly topology: Topology }) {
           {say(
             !inContainers
               ? msg`The log of ${address ?? nameList(stopped)} has ended.`
-              : msg`The log of ${nameList(stopped)} has ended: the container was stopped or recreated.`,
+              : msg`The log of ${listed(stopped)} has ended: the container was stopped or recreated.`,
           )}
           {reconnect}
         </p>

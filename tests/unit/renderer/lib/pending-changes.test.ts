@@ -21,9 +21,9 @@ it.each([
   ['firewall: open', 'firewall: open\nhostVariables: false', []],
   ['firewall: open', 'firewall: open\nraftMultiplier: 2', ['changed: Raft multiplier']],
   ['consul:2.1.0', 'consul:1.21.4', ['changed: Image']],
-  ['192.0.2.12', '192.0.2.22', ['changed: Server node2']],
-  ['name: node3', 'name: node4', ['added: Server node4', 'removed: Server node3']],
-  ['consul02', 'consul02\n        services: [{ name: web, port: 80 }]', ['added: Service web on node2']],
+  ['192.0.2.12', '192.0.2.22', ['changed: Server node2 on docker02']],
+  ['name: node3', 'name: node4', ['added: Server node4 on docker03', 'removed: Server node3 on docker03']],
+  ['consul02', 'consul02\n        services: [{ name: web, port: 80 }]', ['added: Service web on docker02']],
 ])('describes the edit of %j', (old, next, expected) => {
   expect(changesTo(TEXT.replace(old, next))).toEqual(expected);
 });
