@@ -13,13 +13,14 @@ const read = (language: string, page: string): string =>
 const all = (text: string, pattern: RegExp): string[] =>
   [...text.matchAll(pattern)].map(([, found = '']) => found);
 const pictures = (text: string): string[] => all(text, /images\/([\w.-]+\.png)/g);
-/** The message templates of the app: its pages, its menus and the labels of settings. */
+/** The message templates of the app: its pages, its menus, and the labels of settings and of health. */
 const TEMPLATES = new Set(
   ['src/renderer', 'src/main/app', 'src/shared/topology']
     .flatMap((folder) =>
       readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((file) => join(folder, file)),
     )
     .filter((file) => /\.tsx?$/.test(file))
+    .concat('src/shared/live/service-health.ts')
     .flatMap((file) => all(readFileSync(file, 'utf8'), /msg`([^`]+)`/g)),
 );
 const CHINESE = new Map(catalogue);
