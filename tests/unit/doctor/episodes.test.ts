@@ -22,6 +22,7 @@ import type { InspectedEvidence } from '../../../src/shared/doctor/types.js';
 import { NO_LOGIN } from '../../../src/shared/live/evidence.js';
 import { complete } from '../../../src/shared/reading.js';
 import { english } from '../../../src/shared/text/index.js';
+import { claimId } from '../../../src/shared/values/claims.js';
 
 interface Step {
   readonly name: string;
@@ -363,6 +364,26 @@ describe('a quiet cluster', () => {
       expect(messagesOf(removing(id))).toEqual([]);
     },
   );
+
+  it('names a redeploy as the reason of a removal, and never lists its claim', () => {
+    const claim = claimId('bf46fd5b5f5041f4', 0);
+    const ago = (seconds: number, text: string): FoldedLine => line(text, at - seconds * 1000);
+    const removal = (seconds: number): FoldedLine[] => [
+      ago(seconds, '[INFO]  agent: Deregistered service: service=web'),
+      ago(seconds - 3, '[INFO]  agent: Synced service: service=web'),
+    ];
+    const lines = [
+      ago(12, `[INFO]  agent: Synced service: service=${claim}`),
+      ...removal(11),
+      ago(8, `[WARN]  agent: Check missed TTL, is now critical: check=service:${claim}`),
+      ago(7, `[INFO]  agent: Deregistered service: service=${claim}`),
+      ...removal(4),
+    ];
+    expect(messagesOf(evaluate(withLog(lines)))).toEqual([
+      'the service web on node1 was deregistered, and registered again after 3 s',
+      'the service web on node1 was deregistered for 3 s during a redeploy',
+    ]);
+  });
 
   it('calls nothing gone if the catalog was not read', () => {
     expect(messagesOf(removing('pay', NO_LOGIN))).toEqual([expect.stringMatching(/is unknown$/)]);

@@ -4,6 +4,7 @@ import { groupBy } from '../../group-by.js';
 import { instanceLabel } from '../../live/instance-label.js';
 import { visibleIn } from '../../reading.js';
 import { type Message, msg } from '../../text/index.js';
+import { isClaimId } from '../../values/claims.js';
 import { addressOf, sameAddress } from '../../values/index.js';
 import { type Agent, type Case, observed, SLACK_MS } from '../rules/case.js';
 import type { Observation } from '../types.js';
@@ -33,6 +34,8 @@ export interface Past {
   readonly hasLeader: boolean;
   /** The times of Raftyard's own runs. */
   readonly runs: readonly Span[];
+  /** The times when a host had a claim in the queue of a redeploy. The other fields leave claims out. */
+  readonly redeploys: readonly (Span & { readonly node: string })[];
   /** Returns the events of some kinds, oldest first. */
   of(...kinds: Event['kind'][]): Event[];
   /** Returns the events of one agent, oldest first. */
@@ -144,12 +147,17 @@ export const isApartFrom = (runs: readonly Span[], one: Span & { readonly ongoin
 /** The IDs that Consul and the registrar derive from that of the instance. */
 export const INSTANCE_CHECK = /^(?:service|docker-health):(.+?)(:\d)?$/;
 
+const instanceIn = ({ subject }: Event): string => INSTANCE_CHECK.exec(subject)?.[1] ?? subject;
+
 export function pastsOf(c: Case, history: HistoryEvidence): Past[] {
   const agents = new Map(c.agents.map((agent) => [agent.node, agent]));
   return [...groupBy(history.agents, ({ datacenter }) => datacenter)].map(([datacenter, logs]): Past => {
-    const events = logs
-      .flatMap((log) => eventsOf(log, agents.get(log.node)))
-      .sort((a, b) => a.first - b.first);
+    const all = logs.flatMap((log) => eventsOf(log, agents.get(log.node))).sort((a, b) => a.first - b.first);
+    const events = all.filter((one) => !isClaimId(instanceIn(one)));
+    const claims = groupBy(
+      all.filter((one) => isClaimId(instanceIn(one))),
+      instanceIn,
+    );
     const [byKind, byNode] = [groupBy(events, ({ kind }) => kind), groupBy(events, ({ node }) => node)];
     const local = c.agents.filter((agent) => agent.datacenter === datacenter);
     const servers = [
@@ -169,6 +177,7 @@ export function pastsOf(c: Case, history: HistoryEvidence): Past[] {
       agents,
       hasLeader: c.datacenters.find(({ name }) => name === datacenter)?.leader !== null,
       runs: history.runs.map((run) => spanOfRun(run, history.at)),
+      redeploys: [...claims.values()].map((own) => ({ node: own[0].node, ...spanOf(own) })),
       of: (...kinds) => kinds.flatMap((kind) => byKind.get(kind) ?? []).sort((a, b) => a.first - b.first),
       at: (node) => byNode.get(node) ?? [],
       isServer: (node) => servers.some(({ name }) => name === node),

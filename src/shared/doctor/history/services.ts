@@ -168,18 +168,26 @@ function between(
   );
 }
 
+/** Returns the episodes of services that were deregistered for a while. That is the purpose of a redeploy, so it matters less then. */
+function removalsIn(past: Past): Draft[] {
+  const isOfRedeploy = ({ node, first }: Pick<Event, 'node' | 'first'>): boolean =>
+    past.redeploys.some((one) => one.node === node && isWithin(first, one, SYNC_MS));
+  return between(past, 'service-removed', 'service-synced', (event, time) => {
+    const { node, subject } = event;
+    const name = past.nameOf(node, subject);
+    return isOfRedeploy(event)
+      ? msg`the service ${name} on ${node} was deregistered for ${time} during a redeploy`
+      : msg`the service ${name} on ${node} was deregistered, and registered again after ${time}`;
+  }).map((one) =>
+    isOfRedeploy(one) ? { ...one, weight: WEIGHT.cleanRestart, signature: `redeploy ${one.signature}` } : one,
+  );
+}
+
 export function serviceEpisodesIn(past: Past): Draft[] {
   const reaped = past.of('service-reaped');
-  const removals = between(
-    past,
-    'service-removed',
-    'service-synced',
-    ({ subject, node }, time) =>
-      msg`the service ${past.nameOf(node, subject)} on ${node} was deregistered, and registered again after ${time}`,
-  );
   return [
     ...checksIn(past),
-    ...removals.filter(
+    ...removalsIn(past).filter(
       ({ node, first }) => !reaped.some((one) => one.node === node && isWithin(first, one, 5000)),
     ),
     ...between(past, 'maintenance', 'maintained', ({ subject, node }, time) =>
