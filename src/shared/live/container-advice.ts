@@ -9,7 +9,7 @@ export function failureAdvice(container: string, isNotStarted = false): Message 
   const name = CONTAINER_NAME.test(container) ? container : 'CONTAINER';
   const instead = isNotStarted
     ? msg`Docker does not try again. Remove the cause, and then start it.`
-    : msg`Its log should show the cause.`;
+    : msg`Its log may show the cause.`;
   const advice = isNotStarted
     ? msg`Docker does not try again. Remove the cause, and run \`docker start ${name}\` on the host, or remove the container.`
     : msg`See \`docker logs ${name}\` on the host. Once the cause is fixed, run \`docker start ${name}\` there.`;

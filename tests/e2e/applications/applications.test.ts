@@ -131,9 +131,7 @@ it('shows a crashed container with its exit code and its log', async ({ page, ma
   await onHost(`docker exec web sh -c 'echo last words >/proc/1/fd/1'`);
   await kill('web');
   const crash = page.getByTestId('overview').getByTestId('problem-name-down');
-  await crash
-    .getByText(/web on docker01 crashed with exit code 137.*Its log should show the cause/)
-    .waitFor();
+  await crash.getByText(/web on docker01 crashed with exit code 137.*Its log may show the cause/).waitFor();
   expect(await overview.health.textContent()).toMatch(/^1 service down/);
   await page.getByTestId('overview-services').getByText('0 of 1 healthy').waitFor();
   await crash.getByRole('button', { name: 'Show containers' }).click();
@@ -155,6 +153,7 @@ it('offers Start and Logs in the diagnosis', async ({ app, page, main }) => {
   await main.show('Overview');
   await doctor.open();
   await doctor.part('remedy-start-container').waitFor();
+  expect(await doctor.part('fault-service-crashed').textContent()).not.toContain('docker start');
   await doctor.part('remedy-container-log').click();
   await page.getByTestId('log-lines').getByText('last words').waitFor();
 });

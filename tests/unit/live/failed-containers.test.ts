@@ -67,7 +67,7 @@ it.each([
   expect(crash?.container).toEqual({ ...data, name: 'api0', services: ['api'] });
   expect(crash && ownRemedies(crash).map(({ kind }) => kind)).toEqual(kinds);
   expect(english(besideButtons(msg`Crashed. ${crash?.hint ?? ''}`))).toBe(
-    'Crashed. Its log should show the cause.',
+    'Crashed. Its log may show the cause.',
   );
 });
 

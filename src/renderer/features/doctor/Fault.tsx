@@ -4,6 +4,7 @@ import type { MouseEvent, ReactNode } from 'react';
 import { canRun, runnableHint } from '../../../shared/availability.js';
 import type { Observation } from '../../../shared/doctor/types.js';
 import type { ShownFinding } from '../../../shared/ipc/doctor.js';
+import { besideButtons } from '../../../shared/live/container-advice.js';
 import type { LiveProblem, Remedy } from '../../../shared/live/index.js';
 import { ownRemedies } from '../../../shared/live/remedies.js';
 import { exactTimeText, msg, plural, timeText } from '../../../shared/text/index.js';
@@ -11,6 +12,7 @@ import { showPlan } from '../../commands/commands.js';
 import { showPlace } from '../../commands/remedies.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { offers } from '../../stores/connection.js';
+import { useLive } from '../../stores/live.js';
 import { useRun } from '../../stores/run.js';
 import { closeDialog, useUi } from '../../stores/ui.js';
 import { ActionButton } from '../../ui/buttons.js';
@@ -99,15 +101,20 @@ export function Fault({ first, ...props }: FindingProps & { readonly first: bool
 }
 
 interface FactsProps extends Pick<FindingProps, 'asOf' | 'hasDocument'> {
-  readonly finding: Pick<ShownFinding, 'evidence' | 'next' | 'symptoms'>;
+  readonly finding: Pick<ShownFinding, 'code' | 'host' | 'service' | 'evidence' | 'next'>;
 }
 
 const nextOf = ({ finding: { next }, hasDocument }: FactsProps) =>
   hasDocument ? (runnableHint(next, offers()) ?? next) : next;
 
-/** Returns Start and Logs for the crashed container among the symptoms. Several containers are told apart on their own page. */
-function crashRemedies(symptoms: readonly LiveProblem[]): readonly Remedy[] {
-  const [first, ...others] = symptoms.filter(({ container }) => container !== undefined);
+/** Returns Start and Logs if a finding is about a container that is still down. Several containers are told apart on their own page. */
+function crashRemedies(
+  { code, host, service }: FactsProps['finding'],
+  problems: readonly LiveProblem[] = [],
+): readonly Remedy[] {
+  const [first, ...others] = problems.filter(
+    (one) => one.container !== undefined && one.code === code && one.host === host && one.service === service,
+  );
   if (first === undefined) return [];
   const isOnly = others.every(({ container }) => container?.id === first.container?.id);
   return isOnly ? ownRemedies(first) : [{ kind: 'containers' }];
@@ -117,7 +124,9 @@ function crashRemedies(symptoms: readonly LiveProblem[]): readonly Remedy[] {
 export function Facts(props: FactsProps) {
   const say = useSay();
   const language = useLanguage();
-  const { evidence, symptoms } = props.finding;
+  const { evidence } = props.finding;
+  const problems = useLive(({ watching, liveState }) => (watching ? liveState?.problems : undefined));
+  const remedies = props.hasDocument ? crashRemedies(props.finding, problems) : [];
   const timeOf = ({ at }: Observation): string =>
     (Math.abs(Date.parse(props.asOf) - Date.parse(at)) < HALF_DAY_MS ? timeText : exactTimeText)(
       at,
@@ -146,15 +155,15 @@ export function Facts(props: FactsProps) {
       )}
       <dt>{say(msg`Next step`)}</dt>
       <dd>
-        <Sentence text={nextOf(props)} />
+        <Sentence text={remedies.length > 0 ? besideButtons(nextOf(props)) : nextOf(props)} />
         {props.hasDocument && canRun('apply', offers()) && (
           <LeavesDialog>
             <EditButtons hint={nextOf(props)} plan={showPlan} />
           </LeavesDialog>
         )}
-        {props.hasDocument && (
+        {remedies.length > 0 && (
           <LeavesDialog>
-            <RemedyButtons remedies={crashRemedies(symptoms)} />
+            <RemedyButtons remedies={remedies} />
           </LeavesDialog>
         )}
       </dd>

@@ -178,10 +178,12 @@ interface ShortNameProps {
 /** Renders a name on one line, shortened in the middle if necessary. The DOM text stays complete, also for screen readers. */
 export function ShortName({ name, className = '', title = name }: ShortNameProps) {
   const { head, tail } = splitName(name);
+  // An ellipsis is as wide as a shorter head, and a screen reader would spell the name in two parts.
+  const isSplit = head.length > 2;
   return (
     <span className={`${styles.shortName} ${className}`} title={title}>
-      <span className={styles.nameHead}>{head}</span>
-      <span className={styles.nameTail}>{tail}</span>
+      {isSplit && <span className={styles.nameHead}>{head}</span>}
+      <span className={styles.nameTail}>{isSplit ? tail : name}</span>
     </span>
   );
 }
