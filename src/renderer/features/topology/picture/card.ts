@@ -42,6 +42,13 @@ ${text(end, y + 4, state, { size: 11, fill: tone === 'muted' ? c.muted : c[tone]
 /** The status of a card with a list is beside its title. */
 const STATUS_WIDTH = 140;
 
+/** A picture has no inspector, so a card with room also names its node, as Consul's output and the lab's steps do. */
+function subtitleOf(data: CardData, say: Say): string {
+  const place = placeOf(data, say);
+  const isNamed = [data.title, place].includes(data.name);
+  return isNamed || data.list !== undefined ? place : `${place} · ${data.name}`;
+}
+
 export function card(data: CardData, width: number, brush: Brush): string {
   const { c, say } = brush;
   const height = drawnHeight(data);
@@ -67,7 +74,7 @@ ${text(27, height / 2 + 4, data.title, { size: 12, fill: c.text, width: width - 
   return `${frame}
 ${roleMark(12, 14, c, data.role === 'client')}
 ${text(50, 26, titleOf(data, say), { size: 13.5, weight: 650, fill: gone ? c.muted : c.text, width: head - 62 - marks, name: true })}
-${text(50, 43, placeOf(data, say), { size: 11, fill: c.muted, width: head - 54 })}
+${text(50, 43, subtitleOf(data, say), { size: 11, fill: c.muted, width: head - 54 })}
 ${data.flag ? flag(head - 24 - (leader ? 24 : 0), 10, c) : ''}
 ${leader ? crown(head - 27, 10, c) : ''}
 ${data.list === undefined ? rule(height - 29, width, c) : rows(data.list, width, brush)}
