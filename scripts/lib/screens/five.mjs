@@ -42,7 +42,7 @@ async function connect(ui, topology) {
   await ui.part('connect').click();
   await ui
     .part('health')
-    .getByText(/leader.*node/i)
+    .getByText(/leader.*docker/i)
     .waitFor();
 }
 
