@@ -179,10 +179,10 @@ describe('keys of a cluster', () => {
       await app.page.getByLabel('I have removed them').check();
       await app.page.getByRole('button', { name: 'Continue' }).click();
       await questions.passphrase(TEAM_PASSPHRASE, { isNew: true });
-      await app.page
-        .getByText('Check that the exposed secrets are replaced')
-        .first()
-        .waitFor({ timeout: 60_000 });
+      const check = app.page.getByText('Check that the exposed secrets are replaced').first();
+      await check.waitFor({ state: 'attached', timeout: 60_000 });
+      await plan.unfold();
+      await check.waitFor();
       expect(await plan.apply()).toBe('done');
     },
   );
