@@ -1,10 +1,11 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { nodeNamed } from '../../../../src/renderer/commands/remedies.js';
 import {
   entriesOf,
   type Milestone,
   milestonesBetween,
 } from '../../../../src/renderer/features/topology/drawer/events.js';
+import { setApplied } from '../../../../src/renderer/stores/applied.js';
 import { findingsToShow, groupFindings } from '../../../../src/renderer/stores/problems.js';
 import type { RunState } from '../../../../src/renderer/stores/run.js';
 import { findingText, pathLabel } from '../../../../src/renderer/ui/problem-text.js';
@@ -120,10 +121,12 @@ describe('milestones of a run', () => {
     expect(keys(one, failed)).toEqual([]);
   });
 
-  it('end with quorum, leader and result', () => {
+  it('end with quorum, the leader’s host and the result', () => {
+    setApplied(readModel(text).topology);
+    onTestFinished(() => setApplied(undefined));
     const summary = { result: 'done', quorumMs: { dc1: 2040 }, leader: { dc1: 'node1' } };
     expect(keys(state({}), state({ phase: 'idle', summary }))).toEqual([
-      ['quorum', { datacenter: 'dc1', seconds: '2.0', leader: 'node1' }],
+      ['quorum', { datacenter: 'dc1', seconds: '2.0', leader: 'docker01' }],
       ['done', {}],
     ]);
     const destroyed = state({ view: { ...view, plan: { ...view.plan, kind: 'destroy' } } });
