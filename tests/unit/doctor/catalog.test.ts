@@ -5,6 +5,7 @@ import { apiSettingIn } from '../../../src/main/features/doctor/catalog/api-clie
 import { evaluate } from '../../../src/shared/doctor/index.js';
 import { parseReport } from '../../../src/shared/doctor/report.js';
 import { english } from '../../../src/shared/text/index.js';
+import { claimId } from '../../../src/shared/values/claims.js';
 import { recordings } from '../../incidents/recordings.js';
 
 // biome-ignore lint/suspicious/noExplicitAny: the tests edit the JSON of a report
@@ -292,6 +293,7 @@ describe.each<[string, [string, Change[], ...string[]][]]>([
         [logged(`${REAPED}shop-1 check=service:shop-1`, 60)],
         'fault service-reaped',
       ],
+      ['the claim of a redeploy reaped', [logged(`${REAPED}${claimId('bf46fd5b5f5041f4', 0)}`, 60)]],
       ['one of several instances reaped', [logged(`${REAPED}web-9 check=service:web-9`, 60)]],
       [
         'a file that was not reloaded',

@@ -6,6 +6,7 @@ import { checksOf } from '../../live/sight.js';
 import type { LiveProblem } from '../../live/types.js';
 import { visibleIn } from '../../reading.js';
 import { firstOf, ifManaged, msg } from '../../text/index.js';
+import { isClaimId } from '../../values/claims.js';
 import { RESTORE_TOKEN } from '../managed-advice.js';
 import {
   type Agent,
@@ -40,11 +41,11 @@ export interface Registry {
 
 export type Rule = (c: Case, registry: Registry) => Cause | undefined;
 
-/** Returns the lines of a log that are about a service, with its ID. */
+/** Returns the lines of a log that are about a service, with its ID. A redeploy's claim is no service. */
 export const serviceLines = ({ seen }: Agent, pattern: RegExp) =>
   (visibleIn(seen.log) ?? []).flatMap((line) => {
     const id = pattern.test(line.text) && /\bservice="?([^\s"]+)/.exec(line.text)?.[1];
-    return id ? { ...line, id } : [];
+    return id && !isClaimId(id) ? { ...line, id } : [];
   });
 
 export const quote = ({ host }: Agent, { at, text }: LogEntry) => observed(host, at, text);
