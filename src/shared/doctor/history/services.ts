@@ -179,7 +179,7 @@ function removalsIn(past: Past): Draft[] {
       ? msg`the service ${name} on ${node} was deregistered for ${time} during a redeploy`
       : msg`the service ${name} on ${node} was deregistered, and registered again after ${time}`;
   }).map((one) =>
-    isOfRedeploy(one) ? { ...one, weight: WEIGHT.cleanRestart, signature: `redeploy ${one.signature}` } : one,
+    isOfRedeploy(one) ? { ...one, weight: WEIGHT.warning, signature: `redeploy ${one.signature}` } : one,
   );
 }
 
