@@ -58,10 +58,18 @@ export interface ListedContainer {
   readonly id: string;
   readonly name: string;
   readonly image: string;
+  /** Docker's ID of its image, which differs between hosts that built the same source. */
+  readonly imageId?: string;
+  /** The registry digests of its image, as `sha256:…`. Empty if the image was built on the host; absent if they could not be read. */
+  readonly digests?: readonly string[];
   /** Its Compose project; absent if it has none. */
   readonly project?: string;
+  /** Its service in that project. */
+  readonly composeService?: string;
   /** Docker's state: `running`, `exited`, `paused` … */
   readonly state: string;
+  /** Present if it has run, and has ended. */
+  readonly exitCode?: number;
   readonly services: readonly ContainerService[];
   /** Its published ports, or those on which it listens on the host's network, in ascending order; also those of its services. */
   readonly ports?: readonly ListedPort[];

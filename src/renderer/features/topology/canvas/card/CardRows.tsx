@@ -1,5 +1,6 @@
 import { CircleHelp, Globe, Lock } from 'lucide-react';
 import type { MouseEvent } from 'react';
+import type { Crash } from '../../../../../shared/capabilities/registrar/live/workloads.js';
 import { msg } from '../../../../../shared/text/index.js';
 import { useSay } from '../../../../i18n/index.js';
 import { useUi } from '../../../../stores/ui.js';
@@ -10,7 +11,6 @@ import type { CardData } from '../graph.js';
 import { type CardList, hasFoot, type Row, type RowReach } from './card-rows.js';
 import { EXPOSURES, exposureText, footText, rowText, stateText, toneOfState } from './row-text.js';
 import styles from './rows.module.css';
-import type { Crash } from './workloads.js';
 
 /** Keeps two quick clicks on a button from counting as a double click on the card. */
 const stop = (event: MouseEvent): void => event.stopPropagation();

@@ -1,11 +1,18 @@
 /** The rows of a card: which workloads it lists, in which order, and how high that makes it. Pure. */
+
+import {
+  type Crash,
+  isFailure,
+  STATES,
+  type Workload,
+  type WorkloadState,
+} from '../../../../../shared/capabilities/registrar/live/workloads.js';
 import { groupBy } from '../../../../../shared/group-by.js';
 import type { LiveState } from '../../../../../shared/live/index.js';
 import { serviceAddress } from '../../../../../shared/live/service-address.js';
 import { oncePer } from '../../../../../shared/memo.js';
 import type { PortReach, Reach } from '../../../../../shared/probes/reach.js';
 import { LIST } from '../layout.js';
-import { type Crash, isFailure, STATES, type Workload, type WorkloadState } from './workloads.js';
 
 const MAX_ROWS = 5;
 

@@ -1,5 +1,6 @@
 /** Texts on cards and datacenters, and their screen reader labels. Pure. */
 
+import { isFailure } from '../../../../../shared/capabilities/registrar/live/workloads.js';
 import type { LiveNode, Presence } from '../../../../../shared/live/index.js';
 import type { StepKind } from '../../../../../shared/plan/types.js';
 import { type Message, msg, plural, serversIn } from '../../../../../shared/text/index.js';
@@ -12,7 +13,6 @@ import type { AreaData, CardData } from '../graph.js';
 import { causeText } from './causes.js';
 import type { AreaServices } from './node-workloads.js';
 import { stateText } from './row-text.js';
-import { isFailure } from './workloads.js';
 
 interface StatusLine {
   readonly tone: Tone;

@@ -1,4 +1,10 @@
 /** What the cards and areas show of the services and containers in a view. Pure. */
+
+import {
+  isFailure,
+  type Sources,
+  workloadsOf,
+} from '../../../../../shared/capabilities/registrar/live/workloads.js';
 import type { LiveProblem } from '../../../../../shared/live/index.js';
 import { judgedServices } from '../../../../../shared/live/service-health.js';
 import { isUnread } from '../../../../../shared/live/status.js';
@@ -8,7 +14,6 @@ import type { PlacedArea } from '../arrange.js';
 import { LIST_CARD } from '../layout.js';
 import { liveOf, staleIn, type View } from '../view.js';
 import { type CardList, listOf } from './card-rows.js';
-import { isFailure, type Sources, workloadsOf } from './workloads.js';
 
 export interface NodeWorkloads {
   /** Present if it lists what runs on its node. A compact card has a list while it is open. */

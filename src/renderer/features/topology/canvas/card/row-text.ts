@@ -1,4 +1,9 @@
 /** The words and colors of a card's rows. Pure. */
+
+import {
+  isFailure,
+  type WorkloadState,
+} from '../../../../../shared/capabilities/registrar/live/workloads.js';
 import { NO_CHECK } from '../../../../../shared/live/index.js';
 import type { Reach } from '../../../../../shared/probes/reach.js';
 import { reachText } from '../../../../../shared/probes/reach-text.js';
@@ -6,7 +11,6 @@ import { type Message, msg } from '../../../../../shared/text/index.js';
 import type { Say } from '../../../../i18n/index.js';
 import type { Tone } from '../../../../ui/parts.js';
 import type { CardList, Row, RowReach } from './card-rows.js';
-import { isFailure, type WorkloadState } from './workloads.js';
 
 const STATE_WORDS: Readonly<Record<WorkloadState, readonly [Tone, Message]>> = {
   crashed: ['bad', msg`Crashed`],

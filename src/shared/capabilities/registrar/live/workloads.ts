@@ -1,17 +1,15 @@
 /** What runs on a node, from the catalog, the problems, the document and its host's containers. Pure. */
-import {
-  type HostContainers,
-  type ListedContainer,
-  shownStatus,
-} from '../../../../../shared/capabilities/registrar/live/containers.js';
-import { groupBy } from '../../../../../shared/group-by.js';
-import type { LiveProblem, LiveServiceInstance, LiveState } from '../../../../../shared/live/index.js';
-import type { JudgedInstance } from '../../../../../shared/live/names/types.js';
-import { instanceHealth, withoutChecks } from '../../../../../shared/live/service-health.js';
-import type { CrashedContainer } from '../../../../../shared/live/types.js';
-import { oncePer } from '../../../../../shared/memo.js';
-import type { PortReach } from '../../../../../shared/probes/reach.js';
-import type { DraftService } from '../../../../../shared/topology/index.js';
+
+import { groupBy } from '../../../group-by.js';
+import type { LiveProblem, LiveServiceInstance, LiveState } from '../../../live/index.js';
+import type { JudgedInstance } from '../../../live/names/types.js';
+import { instanceHealth, withoutChecks } from '../../../live/service-health.js';
+import { isUnread } from '../../../live/status.js';
+import type { CrashedContainer } from '../../../live/types.js';
+import { oncePer } from '../../../memo.js';
+import type { PortReach } from '../../../probes/reach.js';
+import type { DraftService } from '../../../topology/index.js';
+import { type HostContainers, type ListedContainer, shownStatus } from './containers.js';
 
 /** `exited`: it ended with an error, but nothing proves a crash. `gone`: it failed, and then left the catalog. */
 export const FAILURES = ['crashed', 'exited', 'critical', 'gone', 'unregistered'] as const;
@@ -46,6 +44,10 @@ export interface Workload {
   readonly state: WorkloadState;
   /** Its container's name, if that is known. */
   readonly container?: string | undefined;
+  /** Its container, if that was read. */
+  readonly listed?: ListedContainer | undefined;
+  /** The ID of its service instance. */
+  readonly instance?: string | undefined;
   /** The published ports of a container without a service. */
   readonly ports?: readonly number[];
   /** One for each port; absent if its container was not read. */
@@ -58,8 +60,34 @@ export interface Sources {
   readonly datacenter: string;
   readonly node: string;
   /** The services that the document gives the node. */
-  readonly declared: readonly DraftService[];
+  readonly declared: readonly Pick<DraftService, 'id' | 'name'>[];
   readonly listing?: HostContainers | undefined;
+  /** The catalog is not current; see {@link catalogState}. */
+  readonly isOutdated?: boolean;
+}
+
+/** The live state keeps the last answers of a datacenter that cannot be read. */
+const unreadIn = oncePer(
+  (problems: readonly LiveProblem[]) =>
+    new Set(
+      problems.flatMap((problem) =>
+        isUnread(problem) && problem.code !== 'access-limited' ? problem.datacenter : [],
+      ),
+    ),
+);
+
+/** Returns how far the live state's catalog of a datacenter can be trusted. */
+export function catalogState(
+  liveState: LiveState | null,
+  datacenter: string,
+  watching = true,
+): 'current' | 'outdated' | 'unread' {
+  if (liveState === null) return 'current';
+  if (unreadIn(liveState.problems).has(datacenter)) return 'unread';
+  const live = liveState.datacenters.find(({ name }) => name === datacenter);
+  const isStale = !watching || (liveState.staleSince ?? live?.staleSince ?? null) !== null;
+  // Without a leader, the catalog keeps the last results.
+  return isStale || live?.leader === null ? 'outdated' : 'current';
 }
 
 const placeOf = (one: { readonly datacenter: string; readonly node?: string }): string =>
@@ -138,18 +166,22 @@ function crashes(
     const services = new Set([...(problem?.services ?? []), ...lost.map(({ service }) => service)]);
     // A container that keeps restarting has its ports between its crashes.
     const reaches = seen && [...seen.services, ...(seen.ports ?? [])].filter(({ reach }) => reach);
-    const common = { state, container, crash, reaches } as const;
+    const common = { state, container, crash, reaches, listed: seen } as const;
     return services.size === 0
-      ? [{ ...common, name: container, isService: false }]
+      ? [{ ...common, name: seen ? groupName(seen) : container, isService: false }]
       : [...services].map((name) => ({ ...common, name, isService: true }));
   });
 }
 
+/** Compose's replicas share a row. */
+const groupName = ({ name, project, composeService }: ListedContainer): string =>
+  project === undefined || composeService === undefined ? name : `${project}-${composeService}`;
+
 function withoutService(container: ListedContainer): Workload {
   const { name, image, state, refused, ports = [] } = container;
   return {
-    // Replicas differ only in their number.
-    name: name.replace(/[-_]\d+$/, ''),
+    name: groupName(container),
+    listed: container,
     image,
     isService: false,
     state: refused ? 'unregistered' : state === 'running' ? 'running' : 'stopped',
@@ -173,6 +205,8 @@ function unregistered(containers: readonly ListedContainer[], known: ReadonlySet
           isService: true,
           state: status === 'unregistered' || status === 'redeploying' ? status : 'unknown',
           container: container.name,
+          listed: container,
+          instance: service.id,
           reaches: reachesOf(container, service.id),
         };
       });
@@ -182,7 +216,14 @@ function unregistered(containers: readonly ListedContainer[], known: ReadonlySet
 const NONE: readonly never[] = [];
 
 /** Returns the workloads of a node, without Raftyard's own containers. */
-export function workloadsOf({ liveState, datacenter, node, declared, listing }: Sources): Workload[] {
+export function workloadsOf({
+  liveState,
+  datacenter,
+  node,
+  declared,
+  listing,
+  isOutdated,
+}: Sources): Workload[] {
   const planned = (known?: ReadonlySet<string>): Workload[] =>
     declared
       .filter(({ id = '', name }) => name && !known?.has(id))
@@ -205,11 +246,24 @@ export function workloadsOf({ liveState, datacenter, node, declared, listing }: 
     const isJudged = verdict !== undefined && verdict.standing !== 'reaped';
     const state = isUnchecked ? 'unknown' : isJudged ? troubledState(verdict) : instanceHealth(instance);
     const reaches = owner && reachesOf(owner, instance.id);
-    return [{ name: service, isService: true, state, container: owner?.name, reaches }];
+    return [
+      {
+        name: service,
+        isService: true,
+        state,
+        container: owner?.name,
+        listed: owner,
+        instance: instance.id,
+        reaches,
+      },
+    ];
   });
   const known = new Set([...registered.map(({ instance }) => instance.id), ...judged.keys()]);
   const gone = troubled
     .filter(({ standing, reported }) => standing === 'reaped' && reported !== undefined)
     .map(({ service }): Workload => ({ name: service, isService: true, state: 'gone' }));
-  return [...crashed, ...inCatalog, ...gone, ...unregistered(containers, known), ...planned(known)];
+  const all = [...crashed, ...inCatalog, ...gone, ...unregistered(containers, known), ...planned(known)];
+  return all.map((workload) =>
+    isOutdated && !isFailure(workload.state) ? { ...workload, state: 'unknown' } : workload,
+  );
 }

@@ -1,0 +1,30 @@
+/** The one short wording of a workload's state. Pure. */
+import { NO_CHECK } from '../../../live/service-health.js';
+import { type Message, msg } from '../../../text/index.js';
+import type { Workload, WorkloadState } from './workloads.js';
+
+const WORDS: Readonly<Record<WorkloadState, Message>> = {
+  crashed: msg`Crashed`,
+  exited: msg`Exited`,
+  critical: msg`Critical`,
+  gone: msg`Gone`,
+  unregistered: msg`Not registered`,
+  warning: msg`Warning`,
+  unknown: msg`Unknown`,
+  muted: msg`Muted`,
+  maintenance: msg`In maintenance`,
+  redeploying: msg`Redeploying`,
+  waiting: msg`Waiting`,
+  planned: msg`Not registered`,
+  none: NO_CHECK,
+  running: msg`Running`,
+  passing: msg`Passing`,
+  stopped: msg`Not running`,
+};
+
+export function stateText({ state, crash, listed }: Pick<Workload, 'state' | 'crash' | 'listed'>): Message {
+  if (state === 'crashed' && crash?.restarting) return msg`Restarting`;
+  if (state === 'stopped' && listed?.state === 'paused') return msg`Paused`;
+  if (state === 'stopped' && listed?.exitCode !== undefined) return msg`Stopped (code ${listed.exitCode})`;
+  return WORDS[state];
+}
