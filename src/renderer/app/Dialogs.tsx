@@ -16,6 +16,7 @@ import { UpgradeDialog } from '../features/upgrade/UpgradeDialog.js';
 import { WelcomeDialogs } from '../features/welcome/index.js';
 import { usePageDialog } from '../stores/pages.js';
 import { useUi } from '../stores/ui.js';
+import { AllowAddressDialog } from '../ui/container/AllowAddressDialog.js';
 import { MaintenanceDialog } from '../ui/MaintenanceForm.js';
 import { NodeActionDialog } from '../ui/NodeActionDialog.js';
 import { FileChangedDialog } from './FileChangedDialog.js';
@@ -29,6 +30,7 @@ export function Dialogs() {
   const creatingToken = usePageDialog('token') !== null;
   const changing = usePageDialog('instances');
   const starting = usePageDialog('start-container');
+  const allowing = usePageDialog('allow-address');
   return (
     <>
       <WelcomeDialogs />
@@ -42,6 +44,7 @@ export function Dialogs() {
       {creatingToken && <TokenDialog />}
       {changing !== null && <ChangeInstances {...changing} />}
       {starting !== null && <StartContainerDialog {...starting} />}
+      {allowing !== null && <AllowAddressDialog port={allowing.port} />}
       <DoctorDialogs />
       <PullDialogs />
       <DestroyDialog />

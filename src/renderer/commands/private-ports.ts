@@ -1,15 +1,40 @@
-/** Makes the ports of a service private. */
+/** Changes who can connect to a port. Each command only edits the document's `privatePorts`, and opens the plan. */
 import { msg } from '../../shared/text/index.js';
-import { withPrivatePorts } from '../../shared/topology/edits.js';
+import {
+  withAdmitted,
+  withoutPrivatePort,
+  withPrivatePorts,
+} from '../../shared/topology/private-port-edits.js';
+import { closeDialog, useUi } from '../stores/ui.js';
 import { showPlan } from './commands.js';
 import { attempt } from './notify.js';
 import { propose } from './proposal.js';
 
+declare module '../stores/ui.js' {
+  interface FeatureDialogs {
+    readonly 'allow-address': { readonly kind: 'allow-address'; readonly port: string };
+  }
+}
+
 export const KEEP_PRIVATE = msg`Keep private`;
 
-/** Adds entries to the document's `privatePorts`, and opens the plan. */
-export const keepPrivate = (entries: readonly string[]): void =>
+const plan = (edit: (text: string) => string): void =>
   attempt(() => {
-    propose((text) => withPrivatePorts(text, entries));
+    propose(edit);
     showPlan();
   });
+
+export const keepPrivate = (entries: readonly string[]): void =>
+  plan((text) => withPrivatePorts(text, entries));
+
+export const openAgain = (port: string): void => plan((text) => withoutPrivatePort(text, port));
+
+export const askForAddress = (port: string): void =>
+  useUi.getState().openDialog({ kind: 'allow-address', port });
+
+/** @throws RaftyardError if the document would not accept these addresses, so that the dialog stays open */
+export function allowAddresses(port: string, sources: readonly string[]): void {
+  propose((text) => withAdmitted(text, port, sources));
+  closeDialog();
+  showPlan();
+}

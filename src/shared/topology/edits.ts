@@ -5,13 +5,12 @@
 import { hooks } from '../capabilities/contract/index.js';
 import { RaftyardError } from '../errors.js';
 import { msg } from '../text/message.js';
-import { coversPort, isDnsLabel } from '../values/index.js';
+import { isDnsLabel } from '../values/index.js';
 import { DOCUMENT_PARTS } from './capabilities.js';
 import { expandGroups } from './client-groups.js';
 import { type DocumentPath, type DocumentValue, edit, TopologyDocument } from './document.js';
 import { type Draft, type DraftDatacenter, type DraftNode, defaultContainer } from './draft.js';
 import { fields, isFields, list, writtenAt } from './lenient.js';
-import { writtenEntry, writtenPort } from './private-ports.js';
 import { SETTINGS } from './settings.js';
 import { readSource } from './source.js';
 import { joinValues, splitText } from './split-text.js';
@@ -421,15 +420,3 @@ function replaceHost(document: TopologyDocument, host: string, next: string | un
     else document.delete(hosts.length === 1 ? path : [...path, at]);
   }
 }
-
-/** Returns a document whose `privatePorts` also has these entries. */
-export const withPrivatePorts = (text: string, entries: readonly string[]): string =>
-  edit(text, (document) => {
-    const written = list(document.get(['privatePorts'])).map(writtenPort);
-    const missing = entries.filter((one) => !written.includes(one) && !coversPort(written, Number(one)));
-    const added = missing.map(writtenEntry);
-    if (written.length === 0) document.set(['privatePorts'], added);
-    else
-      for (const [index, entry] of added.entries())
-        document.set(['privatePorts', written.length + index], entry);
-  });

@@ -55,6 +55,9 @@ export const entryText = (entry: PrivateEntry): string =>
 export const sourcesWithPorts = (openings: readonly Opening[]): string[] =>
   openings.flatMap(({ port, from }) => from.map((one) => `${one} (${port})`));
 
+/** RPC, LAN gossip, WAN gossip and DNS. A client has the same, so that a change of its role changes no rule. */
+export const AGENT_PORTS = ['8300-8302', '8600'];
+
 /** RPC and gossip, the HTTP and gRPC APIs, and DNS. */
 const CONSUL_PORTS = ['8300-8302', '8500-8503', '8600'];
 const MAX_SOURCES = 32;
@@ -101,22 +104,27 @@ const source: Rule = (text) => {
     : undefined;
 };
 
+const TOO_MANY_OR_FEW: Problem = {
+  code: CODE,
+  message: msg`from must be a list of 1 to ${MAX_SOURCES} addresses or networks, such as [192.0.2.50]`,
+};
+
+function sourceProblems(sources: readonly string[]): (Problem | undefined)[] {
+  const hasValidCount = sources.length > 0 && sources.length <= MAX_SOURCES;
+  return hasValidCount ? sources.map((text) => source(text)) : [TOO_MANY_OR_FEW];
+}
+
+/** Returns the first reason why a document would not accept this entry. */
+export const openingProblem = ({ port, from }: Opening): Problem | undefined =>
+  openedPort(port) ?? sourceProblems(from).find((problem) => problem !== undefined);
+
 function checkOpening({ port, from, ...others }: Record<string, unknown>, context: z.RefinementCtx): void {
   const report = (problem: Problem | undefined, key: string): void =>
     problem && refuse(context, problem, [key]);
   for (const key of Object.keys(others))
     report({ code: CODE, message: msg`an entry of privatePorts has only the keys port and from` }, key);
   report(openedPort(scalar(port)), 'port');
-  const sources = listOf(from);
-  if (sources.length === 0 || sources.length > MAX_SOURCES)
-    report(
-      {
-        code: CODE,
-        message: msg`from must be a list of 1 to ${MAX_SOURCES} addresses or networks, such as [192.0.2.50]`,
-      },
-      'from',
-    );
-  else for (const one of sources) report(source(scalar(one)), 'from');
+  for (const problem of sourceProblems(listOf(from).map(scalar))) report(problem, 'from');
 }
 
 const portsSchema = (words: string) => [
@@ -150,11 +158,12 @@ const entry = z
     ],
   });
 
+export const canonicalSource = (text: string): string =>
+  withoutHostPrefix(canonicalNetwork(text) ?? canonicalAddress(text));
+
 function readEntry(written: unknown): PrivateEntry {
   if (!isFields(written)) return String(written);
-  const from = listOf(fields(written)['from'])
-    .map(String)
-    .map((one) => withoutHostPrefix(canonicalNetwork(one) ?? canonicalAddress(one)));
+  const from = listOf(fields(written)['from']).map(String).map(canonicalSource);
   return { port: writtenPort(written), from: [...new Set(from)] };
 }
 

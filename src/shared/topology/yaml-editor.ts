@@ -1,5 +1,5 @@
 /** Edits YAML text: comments, order and, if possible, every other byte are kept. */
-import { type Document, isCollection, isScalar, isSeq, parseDocument, Scalar } from 'yaml';
+import { type Document, isCollection, isNode, isScalar, isSeq, parseDocument, Scalar, visit } from 'yaml';
 import { RaftyardError } from '../errors.js';
 import { type Message, msg } from '../text/message.js';
 import { commentsOf, equal } from './compare.js';
@@ -83,6 +83,31 @@ export class YamlEditor implements Editor {
   delete(path: DocumentPath): boolean {
     const document = this.#parse();
     return this.#edit(path, () => document.deleteIn(path));
+  }
+
+  /**
+   * Removes an entry of a list, and leaves its comments in its place.
+   *
+   * @param label precedes the comments beside and inside the entry, which would otherwise seem to describe the next one
+   */
+  deleteKeepingComments(path: DocumentPath, index: number, label: string): void {
+    const list = this.#parse().getIn(path, true);
+    this.#edit(path, () => {
+      if (!isSeq(list)) throw notEditable(msg`there is no list at ${path.join('.')}`);
+      const [removed] = list.items.splice(index, 1);
+      if (!isNode(removed)) return;
+      const lines = [removed.commentBefore];
+      removed.commentBefore = null;
+      visit(removed, {
+        Node: (_key, { commentBefore, comment }) => {
+          for (const text of [commentBefore, comment]) if (text) lines.push(` ${label}:${text}`);
+        },
+      });
+      const joined = (...parts: (string | null | undefined)[]) => parts.filter(Boolean).join('\n') || null;
+      const next = list.items[index];
+      if (isNode(next)) next.commentBefore = joined(...lines, next.commentBefore);
+      else list.comment = joined(...lines, list.comment);
+    });
   }
 
   insert(path: DocumentPath, index: number, value: DocumentValue): void {

@@ -7,7 +7,12 @@ import { groupBy } from '../../../group-by.js';
 import { oncePer } from '../../../memo.js';
 import { allNodes, wanAddress } from '../../../topology/create.js';
 import { portOf } from '../../../topology/listen.js';
-import { type Opening, type PrivateEntry, portOfEntry } from '../../../topology/private-ports.js';
+import {
+  AGENT_PORTS,
+  type Opening,
+  type PrivateEntry,
+  portOfEntry,
+} from '../../../topology/private-ports.js';
 import type { Topology } from '../../../topology/types.js';
 import {
   CONSUL_ENTRY,
@@ -18,9 +23,6 @@ import {
   withoutHostPrefix,
 } from '../../../values/index.js';
 import type { Placement } from '../../contract/desired.js';
-
-/** RPC, LAN gossip, WAN gossip and DNS. A client has the same, so that a change of its role changes no rule. */
-const AGENT_PORTS = ['8300-8302', String(AGENT_DNS_PORT)];
 
 const clusterOf = oncePer(
   (topology: Topology): Pick<DesiredPrivatePorts, 'admitted' | 'outsiders' | 'members'> => {
