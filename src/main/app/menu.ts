@@ -151,7 +151,7 @@ function buildMenu(state: MenuState, deps: MenuDeps): Menu {
         item('view-services', say(msg`Services`), 'CmdOrCtrl+4'),
         item('view-kv', say(msg`Key/value`), 'CmdOrCtrl+5'),
         item('view-access', say(msg`Access`), 'CmdOrCtrl+6'),
-        item('view-backups', say(msg`Backups`), 'CmdOrCtrl+7'),
+        item('view-backups', say(msg`Snapshots`), 'CmdOrCtrl+7'),
         item('view-metrics', say(msg`Metrics`), 'CmdOrCtrl+8'),
         item('view-logs', say(msg`Logs`), 'CmdOrCtrl+9'),
         item('view-consul-ui', say(msg`Consul UI`)),

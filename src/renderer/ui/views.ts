@@ -25,7 +25,7 @@ export const VIEW_NAMES: Readonly<Record<View, { readonly label: Message; readon
   services: { label: msg`Services`, icon: Layers },
   kv: { label: msg`Key/value`, icon: FolderTree },
   access: { label: msg`Access`, icon: KeyRound },
-  backups: { label: msg`Backups`, icon: DatabaseBackup },
+  backups: { label: msg`Snapshots`, icon: DatabaseBackup },
   metrics: { label: msg`Metrics`, icon: Activity },
   logs: { label: msg`Logs`, icon: ScrollText },
   history: { label: msg`History`, icon: History },

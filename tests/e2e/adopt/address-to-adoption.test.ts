@@ -65,7 +65,7 @@ more.it(
     const connected = setField(setField(await app.saved(file), ['name'], 'shop'), ['label'], 'production');
     writeFileSync(file, connected);
     await page.getByRole('banner').getByText('production').waitFor(SLOW);
-    await main.show('Backups');
+    await main.show('Snapshots');
     await backups.backUp();
 
     await main.show('Overview');
@@ -106,7 +106,7 @@ more.it(
       label: 'production',
       hosts: [{}, {}, {}],
     });
-    await main.show('Backups');
+    await main.show('Snapshots');
     await expect.poll(() => backups.rows.count(), SLOW).toBe(2);
     expect((await backups.rows.allTextContents()).join()).not.toContain('another cluster');
     expect(asked).toEqual([]);

@@ -192,16 +192,16 @@ describe('a lookup', () => {
 });
 
 describe('snapshots', () => {
-  it('are saved on the Backups page, which shows their age', async ({ app, page, main }) => {
+  it('are saved on the Snapshots page, which shows their age', async ({ app, page, main }) => {
     const backups = new BackupsPage(app);
-    await main.show('Backups');
+    await main.show('Snapshots');
     await page.getByTestId('snapshot-age').filter({ hasText: 'None yet' }).waitFor();
     await backups.backUp();
     await backups.rows.filter({ hasText: 'dc1' }).waitFor();
     await page.getByTestId('snapshot-age').filter({ hasText: 'Stored on this computer' }).waitFor();
   });
 
-  it('are restored from the Backups page after the cluster name is typed', async ({ page }) => {
+  it('are restored from the Snapshots page after the cluster name is typed', async ({ page }) => {
     await page.getByTestId('restore').first().click();
     const dialog = page.getByRole('dialog');
     await dialog.getByText('It replaces all keys').waitFor();
@@ -215,7 +215,7 @@ describe('snapshots', () => {
     await expect.poll(() => page.getByTestId('snapshot').count()).toBe(2);
   });
 
-  it('are verified on the Backups page, and deleted after a second click', async ({ page }) => {
+  it('are verified on the Snapshots page, and deleted after a second click', async ({ page }) => {
     await page.getByTestId('snapshot-menu').first().click();
     await page.getByTestId('inspect-snapshot').click();
     await page.getByText('The checksums match').waitFor();

@@ -61,7 +61,7 @@ it('backs up and stays connected while the document has errors', async ({ app, p
   await main.show('Topology');
   await page.locator('.react-flow__pane').click({ position: { x: 8, y: 8 } });
   await page.getByRole('textbox', { name: 'Name', exact: true }).fill('-shop');
-  await main.show('Backups');
+  await main.show('Snapshots');
   await page.getByTestId('document-notice').getByText('The document has errors').waitFor();
   const backups = new BackupsPage(app);
   await backups.backUp();
@@ -72,7 +72,7 @@ it('backs up and stays connected while the document has errors', async ({ app, p
   await main.show('Topology');
   await app.menu('undo');
   await page.getByText('Undone: changing name').waitFor();
-  await main.show('Backups');
+  await main.show('Snapshots');
   await page.getByTestId('document-notice').waitFor({ state: 'detached' });
 });
 

@@ -54,7 +54,7 @@ it('opens a cluster by address, and shows what its token allows', async () => {
     'History',
     'Services',
     'Key/value',
-    'Backups',
+    'Snapshots',
     'Metrics',
     'Consul UI',
     'Manage',
@@ -66,7 +66,7 @@ it('opens a cluster by address, and shows what its token allows', async () => {
     await main.show(view);
     if (view === 'Manage') await part('import-over-ssh').waitFor();
     if (view === 'Key/value') await page.getByText('No keys are visible').waitFor();
-    if (view === 'Backups') expect(await part('open-back-up').isDisabled()).toBe(true);
+    if (view === 'Snapshots') expect(await part('open-back-up').isDisabled()).toBe(true);
     expect(await main.view(view).getByRole('alert').allTextContents(), view).toEqual([]);
   }
 
@@ -102,7 +102,7 @@ it('opens a cluster by address, and shows what its token allows', async () => {
   await main.show('Key/value');
   await page.getByTitle('greeting').click();
   expect(await part('kv-value').textContent()).toContain('hello');
-  await main.show('Backups');
+  await main.show('Snapshots');
   await new BackupsPage(app).backUp();
   await new BackupsPage(app).rows.first().waitFor();
   await main.show('Consul UI');
@@ -168,7 +168,7 @@ it('notices another cluster at the address, locks its pages, and keeps the snaps
   await part('connect-address').fill(tunnel.address);
   await part('connect-go').click();
   await main.healthy();
-  await main.show('Backups');
+  await main.show('Snapshots');
   await backups.backUp();
   await main.show('Consul UI');
   await ui.view();
@@ -190,7 +190,7 @@ it('notices another cluster at the address, locks its pages, and keeps the snaps
   await keys.click('Close the key');
   await main.show('Consul UI');
   await locked('consul-ui-changes');
-  await main.show('Backups');
+  await main.show('Snapshots');
   expect(await part('open-back-up').isDisabled()).toBe(true);
   expect(await backups.rows.textContent()).toContain('previous cluster');
   await part('document-notice').getByRole('button').click();
@@ -199,7 +199,7 @@ it('notices another cluster at the address, locks its pages, and keeps the snaps
   await part('accept-cluster').click();
   await main.healthy();
   await expect.poll(marks).toEqual([true]);
-  expect(await main.view('Backups').textContent()).not.toContain('Stored on this computer');
+  expect(await main.view('Snapshots').textContent()).not.toContain('Stored on this computer');
   await part('open-restore').click();
   expect(await page.getByPlaceholder('No snapshot of this cluster').inputValue()).toBe('');
   await page.keyboard.press('Escape');
@@ -229,7 +229,7 @@ it('notices another cluster at the address, locks its pages, and keeps the snaps
   expect(await findings(page)).toEqual([]);
   await keys.click('Use in this cluster');
   expect(await keys.drafts()).toEqual(['from-ui', 'of-staging']);
-  await main.show('Backups');
+  await main.show('Snapshots');
   await expect.poll(marks).toEqual([true, false]);
   await part('open-restore').click();
   await page.getByText('It contains 1 key.').waitFor();

@@ -205,7 +205,7 @@ more.describe('the key/value page', () => {
 
   it('restores an earlier value, and chosen keys, from a snapshot', async () => {
     for (const name of 'abc') await put(`db/${name}`, 'old');
-    await main.show('Backups');
+    await main.show('Snapshots');
     await new BackupsPage(app).backUp();
     await new BackupsPage(app).rows.first().waitFor();
     for (const name of 'abcd') await put(`db/${name}`, 'new');

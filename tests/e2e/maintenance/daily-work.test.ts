@@ -99,7 +99,7 @@ more.describe('a secured cluster', () => {
 
   it('offers the backup after a restore, not the state that it replaced', async ({ app, page, main }) => {
     const backups = new BackupsPage(app);
-    await main.show('Backups');
+    await main.show('Snapshots');
     await backups.backUp();
     await backups.rows.filter({ hasText: 'Manual' }).waitFor();
     await page.getByTestId('open-restore').click();

@@ -9,7 +9,7 @@ export const PAGE_NAMES = [
   'Services',
   'Key/value',
   'Access',
-  'Backups',
+  'Snapshots',
   'Metrics',
   'Consul UI',
   'Export',

@@ -31,7 +31,8 @@ describe('a secured cluster', { timeout: 300_000 }, () => {
     questions,
     services,
   }) => {
-    await main.show('Backups');
+    await main.show('Snapshots');
+    expect(await page.getByTestId('snapshot-scope').textContent()).toContain('volumes or databases');
     await page.getByTestId('schedule-snapshots').click();
     expect(await page.getByTestId('save-schedule').isDisabled()).toBe(true);
     await page.getByRole('checkbox', { name: /Allow a token/ }).check();
@@ -107,7 +108,7 @@ describe('a secured cluster', { timeout: 300_000 }, () => {
     await click(page, 'Export recovery kit…');
     await questions.passphrase(PASSPHRASE, { isNew: true });
     await page.getByText(/The recovery kit was saved/).waitFor(LONG);
-    await main.show('Backups');
+    await main.show('Snapshots');
     await app.answerSaveDialog(path);
     await backups.backUp(async (dialog) => {
       await dialog.getByLabel('A file that you choose').check();
@@ -146,7 +147,7 @@ describe('a secured cluster', { timeout: 300_000 }, () => {
           .count(),
       )
       .toBe(2);
-    await main.show('Backups');
+    await main.show('Snapshots');
     await page.getByTestId('no-leader').waitFor(LONG);
     await backups.rows.filter({ hasText: 'docker01' }).waitFor(LONG);
     await backups.backUp(async (dialog) =>

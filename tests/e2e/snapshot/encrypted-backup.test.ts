@@ -26,7 +26,7 @@ async function newComputer({ address, managementToken }: PlainConsul): Promise<R
     .toBe(address);
   await app.page.getByTestId('connect-go').click();
   await app.page.getByTestId('overview-health').waitFor();
-  await new MainPage(app).show('Backups');
+  await new MainPage(app).show('Snapshots');
   return app;
 }
 

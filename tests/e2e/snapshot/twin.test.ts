@@ -29,7 +29,7 @@ it('rehearses a plan, attaches the report to it, and leaves the host unchanged',
 
 it.runIf(more.MORE)('restores a snapshot in a drill', async ({ app, page, main }) => {
   await onServer('docker exec consul01 consul kv put kept yes');
-  await main.show('Backups');
+  await main.show('Snapshots');
   await new BackupsPage(app).backUp();
   for (const name of ['Drill…', 'Start']) await page.getByRole('button', { name, exact: true }).click();
   await page.getByTestId('twin-report').getByText('keys: 1 of 1').waitFor(LONG);

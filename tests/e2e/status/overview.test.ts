@@ -108,10 +108,10 @@ it('lists an edit as a pending change until it is undone', async () => {
 });
 
 it('reopens on the same page, and on the first screen once the cluster is closed', async () => {
-  await main.show('Backups');
+  await main.show('Snapshots');
   await expect.poll(() => readFileSync(recent, 'utf8')).toContain('"view": "backups"');
   await app.restart();
-  await main.view('Backups').waitFor();
+  await main.view('Snapshots').waitFor();
   await app.menu('close-document');
   await expect.poll(() => readFileSync(recent, 'utf8')).not.toContain('"open"');
   await app.restart();

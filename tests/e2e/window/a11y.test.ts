@@ -64,7 +64,7 @@ describe.each(['light', 'dark'] as const)('in the %s theme', (theme) => {
       'Services',
       'Key/value',
       'Access',
-      'Backups',
+      'Snapshots',
       'Metrics',
       'Logs',
       'Export',

@@ -106,7 +106,7 @@ it('offers to update what refers to a removed node, in one undo step', async ({
   expect(await app.saved(file.path)).toBe(before);
 });
 
-it('keeps Backups and Access usable with errors, also after a restart', async ({
+it('keeps Snapshots and Access usable with errors, also after a restart', async ({
   app,
   page,
   file,

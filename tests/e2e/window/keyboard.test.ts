@@ -122,7 +122,7 @@ more.describe('a secured cluster', { timeout: 300_000 }, () => {
   });
 
   it('is backed up and restored', async () => {
-    await keys.show('Backups');
+    await keys.show('Snapshots');
     await keys.activate(part('open-back-up'));
     await keys.isIn(dialog());
     await keys.activate(part('save-snapshot'));
@@ -144,7 +144,7 @@ more.describe('a secured cluster', { timeout: 300_000 }, () => {
     await keys.activate(part('restore-snapshot'));
     await part('restored').waitFor(LONG);
     await keys.closeDialog();
-    await keys.isIn(main.view('Backups'));
+    await keys.isIn(main.view('Snapshots'));
   });
 
   it('gets an application', async () => {

@@ -311,7 +311,7 @@ const PAGE_SYNONYMS: Readonly<Record<View, Message>> = {
   services: msg`catalog health checks containers{#synonyms}`,
   kv: msg`KV keys values sessions locks{#synonyms}`,
   access: msg`ACL tokens applications permissions{#synonyms}`,
-  backups: msg`snapshots restore drill S3 bucket{#synonyms}`,
+  backups: msg`backups restore drill S3 bucket{#synonyms}`,
   metrics: msg`charts Raft telemetry monitoring{#synonyms}`,
   logs: msg`agent output tail{#synonyms}`,
   history: msg`run history audit who changed{#synonyms}`,

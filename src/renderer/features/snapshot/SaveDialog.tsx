@@ -11,6 +11,7 @@ import { validText } from '../../stores/document.js';
 import { DialogButtons, Form, FormDialog } from '../../ui/dialogs.js';
 import { useDatacenterNames } from './datacenters.js';
 import { Outcome } from './SnapshotDialogs.js';
+import { SNAPSHOT_SCOPE } from './scope.js';
 
 interface SaveDialogProps {
   readonly topology: Topology;
@@ -57,14 +58,13 @@ export function SaveDialog({ topology, leaderless, download, onClose }: SaveDial
   const close = work.running ? work.cancel : onClose;
   return (
     <FormDialog
-      title={download === undefined ? msg`Back up the cluster` : msg`Download ${download}`}
+      title={download === undefined ? msg`Back up Consul’s data` : msg`Download ${download}`}
       onClose={close}
     >
       <Form onSubmit={() => void work.run(save)}>
         <Stack gap="md">
-          <span>
-            {say(msg`A snapshot contains all keys, services and tokens of a datacenter. Keep it private.`)}
-          </span>
+          <span>{say(SNAPSHOT_SCOPE)}</span>
+          <span>{say(msg`It contains every key and token of a datacenter, so keep it private.`)}</span>
           {download === undefined && names.length > 1 && (
             <Select
               label={say(msg`Datacenter`)}

@@ -31,6 +31,7 @@ import { ScheduleDialog } from './ScheduleDialog.js';
 import { DrillDialog, SnapshotDialog, type SnapshotRef } from './SnapshotDialogs.js';
 import { type SnapshotAction, SnapshotTable } from './SnapshotTable.js';
 import { Summary } from './Summary.js';
+import { SNAPSHOT_SCOPE } from './scope.js';
 import styles from './snapshots.module.css';
 
 /** Lists the cluster's snapshots, and saves, schedules, tests and restores them. */
@@ -85,7 +86,7 @@ function Backups({ topology, requested }: BackupsProps) {
   return (
     <div className="view">
       <PageBar
-        title={msg`Backups`}
+        title={msg`Snapshots`}
         actions={
           <>
             <Menu position="bottom-end">
@@ -130,6 +131,7 @@ function Backups({ topology, requested }: BackupsProps) {
         </NoLeader>
       )}
       <div className={`${page.scroll} ${styles.content}`}>
+        <p data-testid="snapshot-scope">{say(SNAPSHOT_SCOPE)}</p>
         <Summary
           topology={topology}
           snapshots={ofCluster}

@@ -37,12 +37,12 @@ export function UpgradeButton() {
   );
 }
 
-/** Links to the Backups view. */
+/** Links to the Snapshots view. */
 export function BackupsLink() {
   const say = useSay();
   const label = say(msg`Back up and restore snapshots`);
   return (
-    <div {...useSetting(label, say(msg`Backups`))}>
+    <div {...useSetting(label, say(msg`Snapshots`))}>
       <LinkButton label={label} onClick={() => useUi.getState().show('backups')} data-testid="show-backups" />
     </div>
   );
