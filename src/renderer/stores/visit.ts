@@ -18,14 +18,29 @@ interface Visit {
   readonly state: Outline | null;
   /** Whether `state` is from the current watch. */
   readonly current: boolean;
+  /** The cluster was seen running, or was deployed from this computer. */
+  readonly isDeployed: boolean;
   readonly nextStepsHidden: boolean;
   /** The document has been open since New cluster created it. */
   readonly isNew: boolean;
 }
 
-const UNSEEN: Visit = { state: null, current: false, nextStepsHidden: false, isNew: false };
+const UNSEEN: Visit = {
+  state: null,
+  current: false,
+  isDeployed: false,
+  nextStepsHidden: false,
+  isNew: false,
+};
 
 export const useVisit = create<Visit>(() => UNSEEN);
+
+/** Returns the names of the datacenters that run already, without those that were drawn since. */
+export function deployedDatacenters(): string[] {
+  if (!useVisit.getState().isDeployed) return [];
+  const { datacenters } = useApplied.getState().topology ?? useDocument.getState().shown.draft;
+  return datacenters.map(({ name = '' }) => name);
+}
 
 /** How often an unchanged state is stored again, so that its age stays correct. */
 const REFRESH_MS = 30_000;
@@ -39,10 +54,10 @@ const visitOf = ({ lastVisit }: OpenedDocument) =>
 /** Restores the last visit of the document that was just opened. Returns its first page: the Overview if its cluster was running or deployed. */
 export function beginVisit(document: OpenedDocument): View {
   const { state = null, nextStepsHidden = false, applied } = visitOf(document) ?? {};
-  useVisit.setState({ state, current: false, nextStepsHidden, isNew: false });
+  const isDeployed = state !== null || document.appliedAt !== undefined || !offers().agents;
+  useVisit.setState({ state, current: false, isDeployed, nextStepsHidden, isNew: false });
   restoreApplied(applied, document.appliedAt);
-  const running = state !== null || document.appliedAt !== undefined || !offers().agents;
-  return running && useDocument.getState().model.topology !== undefined ? 'overview' : 'topology';
+  return isDeployed && useDocument.getState().model.topology !== undefined ? 'overview' : 'topology';
 }
 
 /** Returns the page on which the open document was left; undefined for a plan, which is not kept. */
@@ -100,6 +115,7 @@ export function followVisit(): () => void {
         watching && liveState !== null && presence === 'present'
           ? outlineOf(liveState, isDegraded(liveState))
           : null;
+      if (presence !== 'unseen') useVisit.setState({ isDeployed: presence === 'present' });
       if (presence === 'absent') useVisit.setState({ state: null, current: false });
       else useVisit.setState(state === null ? { current: false } : { state, current: true });
     }),

@@ -269,11 +269,8 @@ export function valueAt(text: string, path: DocumentPath): unknown {
   );
 }
 
-/** Adds several nodes as {@link addNode} does, on free hosts or new entries. */
-export function addNodes(
-  text: string,
-  nodes: readonly Pick<NewNode, 'datacenter' | 'role'>[],
-): { text: string; refs: NodeRef[] } {
+/** Adds several nodes as {@link addNode} does. */
+export function addNodes(text: string, nodes: readonly NewNode[]): { text: string; refs: NodeRef[] } {
   const document = TopologyDocument.open(text);
   const refs = nodes.map(nodeAdder(document)).map(({ ref }) => ref);
   return { text: document.toString(), refs };

@@ -19,6 +19,8 @@ export type Section =
 export class InspectorPage extends Screen {
   /** Opens a section of the cluster's settings, or of a deployed machine's. */
   async open(section: Section): Promise<void> {
+    const toggle = this.page.getByTestId('toggle-inspector');
+    if ((await toggle.getAttribute('aria-expanded')) === 'false') await toggle.click();
     const group = this.page.getByTestId(`section-${section}`);
     await group.waitFor({ state: 'attached' });
     if (!(await group.isVisible()))

@@ -58,7 +58,7 @@ describe('hosts and the bootstrap flag', () => {
   };
   const placed = (draft: Awaited<ReturnType<typeof saved>>) =>
     draft.datacenters[0]?.nodes.map(({ host, role, bootstrap }) => `${host} ${bootstrap ? 'flag' : role}`);
-  const SERVERS = ['docker01 server', 'docker02 flag', 'docker03 server', 'docker04 server'];
+  const SERVERS = ['docker01 server', 'docker02 flag', 'docker03 server', 'docker04 client'];
 
   it('are dropped on a card without replacing or adding the wrong thing', async ({
     app,
@@ -107,13 +107,13 @@ describe('hosts and the bootstrap flag', () => {
       await entry.waitFor({ state: 'detached' });
     };
     await page.getByTestId('host-docker05').focus();
-    await choose('as a client');
+    await choose('as a server');
     await page.getByRole('group', { name: /^docker03,/ }).focus();
     await choose('Make this the bootstrap server');
     await page.getByTestId('flag-node3').waitFor();
     await page.getByRole('group', { name: /^docker02,/ }).press('Space');
     await page.getByTestId('palette-bootstrap').press('Enter');
-    expect(placed(await saved(app, file))).toEqual([...SERVERS, 'docker05 client']);
+    expect(placed(await saved(app, file))).toEqual([...SERVERS, 'docker05 server']);
   });
 
   it.runIf(more.MORE)('are reached by Tab, from a new host to its flag', async ({ app, file, page }) => {
@@ -129,23 +129,20 @@ describe('hosts and the bootstrap flag', () => {
     await keys.type(part('paste-hosts'), 'root@192.0.2.14\nroot@192.0.2.15');
     await keys.activate(part('add-hosts-submit'));
     await keys.isOn(part('add-host'));
-    const free = page.getByRole('button', { name: /, unassigned$/ }).first();
-    await keys.activate(free, 'Shift+Tab');
-    await select(/^Datacenter dc1/i);
-    await keys.activate(free, 'Shift+Tab');
-    await select(/, 192\.0\.2\.15$/);
+    await select(/^docker03,/);
     await keys.activate(part('palette-bootstrap'), 'Shift+Tab');
-    await part('flag-docker05').waitFor();
+    await part('flag-node3').waitFor();
     const draft = await saved(app, file);
     expect(names(draft)).toEqual([
-      ['dc1', ['node1', 'node2', 'node3', 'docker05']],
-      ['dc2', ['docker04']],
+      ['dc1', ['node1', 'node2', 'node3', 'docker04', 'docker05']],
+      ['dc2', []],
     ]);
-    expect(draft.datacenters[0]?.nodes.map(({ bootstrap }) => bootstrap)).toEqual([
-      false,
-      false,
-      false,
-      true,
+    expect(placed(draft)).toEqual([
+      'docker01 server',
+      'docker02 server',
+      'docker03 flag',
+      'docker04 client',
+      'docker05 client',
     ]);
   });
 });

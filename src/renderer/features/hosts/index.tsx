@@ -1,13 +1,13 @@
 import { Button } from '@mantine/core';
 import { useMemo, useState } from 'react';
+import { joinHosts } from '../../../shared/features/inventory/join-hosts.js';
 import { msg, plural } from '../../../shared/text/index.js';
-import { addHosts } from '../../../shared/topology/index.js';
 import { attempt, notify } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
 import { closeDialog, useUi } from '../../stores/ui.js';
+import { deployedDatacenters } from '../../stores/visit.js';
 import { Dialog, DialogButtons, Form } from '../../ui/dialogs.js';
-import { withLogin } from './form.js';
 import { HostSource, NOTHING_ENTERED, type SourceName } from './HostSource.js';
 import styles from './hosts.module.css';
 import { ImportDialog } from './ImportDialog.js';
@@ -24,7 +24,7 @@ export function HostDialogs() {
   return dialog?.kind === 'import' ? <ImportDialog connected={dialog.connected} /> : null;
 }
 
-/** Adds hosts to the inventory, all in one undo step. */
+/** Adds hosts to the cluster, all in one undo step. */
 function AddHostsDialog({ tab }: { readonly tab: SourceName }) {
   const say = useSay();
   const { draft, value } = useDocument((state) => state.shown);
@@ -34,14 +34,16 @@ function AddHostsDialog({ tab }: { readonly tab: SourceName }) {
   const add = (): void => {
     if (!ready) return;
     attempt(() => {
-      useDocument.getState().edit((text) =>
-        addHosts(
-          text,
-          hosts.map((host) => withLogin(shared, host)),
+      const joining = hosts.map((host) => ({ ...shared, ...host }));
+      useDocument.getState().edit((text) => joinHosts(text, joining, deployedDatacenters()));
+      closeDialog();
+      notify(
+        plural(
+          hosts.length,
+          msg`1 host added. Choose Plan to deploy it.`,
+          msg`${hosts.length} hosts added. Choose Plan to deploy them.`,
         ),
       );
-      closeDialog();
-      notify(plural(hosts.length, msg`1 host added.`, msg`${hosts.length} hosts added.`));
     });
   };
   return (

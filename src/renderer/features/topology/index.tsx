@@ -1,3 +1,4 @@
+import { Button } from '@mantine/core';
 import { ReactFlowProvider } from '@xyflow/react';
 import { PanelRight } from 'lucide-react';
 import { useDeferredValue } from 'react';
@@ -6,26 +7,25 @@ import { useSay } from '../../i18n/index.js';
 import { useAwaitsAddress, useOffers } from '../../stores/connection.js';
 import { useDocument } from '../../stores/document.js';
 import { useUi } from '../../stores/ui.js';
-import { IconButton } from '../../ui/buttons.js';
 import { EmptyState, NotWatching, Stale } from '../../ui/parts.js';
 import { Canvas } from './canvas/Canvas.js';
 import { RemovalDialog } from './canvas/RemovalDialog.js';
 import { Drawer } from './drawer/index.js';
 import { Inspector } from './inspector/index.js';
 import { Palette } from './Palette.js';
-import { Splitter, useDrawerHeight, useNarrow } from './panels.js';
+import { Splitter, useDrawerHeight, useFoldedSettings, useNarrow } from './panels.js';
 import styles from './topology.module.css';
 
 /** Renders the main screen: palette, canvas, inspector and drawer. */
 export function TopologyView() {
   const drawerOpen = useUi((state) => state.drawerOpen);
   const inspectorOpen = useUi((state) => state.inspectorOpen);
-  const { toggleInspector } = useUi.getState();
   const empty = useDocument((state) => state.shown.draft.datacenters.length === 0 && !state.model.readable);
   const [height, setHeight] = useDrawerHeight();
   const hasHosts = useOffers('hosts');
   const waiting = useAwaitsAddress();
   useNarrow();
+  useFoldedSettings();
   // Render the cards first, and defer the lists, forms and tools.
   const complete = useDeferredValue(true, false);
   return (
@@ -42,18 +42,34 @@ export function TopologyView() {
           </div>
         </div>
         {inspectorOpen && <aside className={styles.inspector}>{complete && <Inspector />}</aside>}
-        <IconButton
-          variant="default"
-          className={styles.inspectorToggle}
-          label={inspectorOpen ? msg`Hide details` : msg`Show details`}
-          aria-expanded={inspectorOpen}
-          onClick={toggleInspector}
-          data-testid="toggle-inspector"
-        >
-          <PanelRight size={15} />
-        </IconButton>
+        <InspectorToggle />
       </div>
     </ReactFlowProvider>
+  );
+}
+
+/** Opens and closes the inspector. While the cluster's settings are folded, it names them, because nothing else leads there. */
+function InspectorToggle() {
+  const say = useSay();
+  const isOpen = useUi((state) => state.inspectorOpen);
+  const hasSelection = useUi((state) => state.selection.length > 0);
+  const hidesSettings = useOffers('hosts') && !isOpen && !hasSelection;
+  const label = hidesSettings ? msg`Cluster settings` : isOpen ? msg`Hide details` : msg`Show details`;
+  return (
+    <Button
+      variant="default"
+      size="compact-sm"
+      px={6}
+      className={styles.inspectorToggle}
+      title={say(label)}
+      aria-label={say(label)}
+      aria-expanded={isOpen}
+      onClick={useUi.getState().toggleInspector}
+      data-testid="toggle-inspector"
+    >
+      <PanelRight size={15} aria-hidden />
+      {hidesSettings && <span className={styles.toggleText}>{say(label)}</span>}
+    </Button>
   );
 }
 

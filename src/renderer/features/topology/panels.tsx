@@ -1,8 +1,10 @@
 /** Sizes of the panels around the canvas: the drawer below it, the inspector beside it. */
-import { type KeyboardEvent, type PointerEvent, useEffect, useState } from 'react';
+import { type KeyboardEvent, type PointerEvent, useEffect, useLayoutEffect, useState } from 'react';
 import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
+import { useDocument } from '../../stores/document.js';
 import { useUi } from '../../stores/ui.js';
+import { useVisit } from '../../stores/visit.js';
 import styles from './topology.module.css';
 
 /** Same breakpoint as in topology.module.css: below this width the inspector covers the canvas. */
@@ -47,6 +49,24 @@ const drawer = () => {
 export function useNarrow(): void {
   useMedia(NARROW, inspector);
   useMedia(LOW, drawer);
+}
+
+/** What the graph showed last. The settings fold only once, so that they stay open for a user who opens them. */
+let last: { key: string | null; isDeployed: boolean; focusField: object | null } | undefined;
+
+/** Opens a deployed cluster's graph with the cluster's settings folded, unless the user came for an item or a field. */
+export function useFoldedSettings(): void {
+  const key = useDocument((state) => state.key);
+  useLayoutEffect(() => {
+    const { isDeployed } = useVisit.getState();
+    const { selection, focusField } = useUi.getState();
+    const isFirstLook = last?.key !== key || last.isDeployed !== isDeployed;
+    const isWanted = selection.length > 0 || focusField !== (last?.focusField ?? null);
+    if (isFirstLook && !isWanted) useUi.setState({ inspectorOpen: !isDeployed && !isNarrow() });
+    return () => {
+      last = { key, isDeployed, focusField: useUi.getState().focusField };
+    };
+  }, [key]);
 }
 
 const KEY = 'raftyard.drawer';

@@ -74,13 +74,14 @@ const strokeOf = (node: FlowNode): string =>
 
 type Pointer = MouseEvent | globalThis.MouseEvent | TouchEvent;
 
-/** In a narrow window the inspector starts closed: a click on a card opens it, and keeps the card in view. */
+/** The inspector starts closed in a narrow window and for a deployed cluster. A click on a card opens it, and keeps the card in view. */
 function showDetails({ shiftKey, ctrlKey, metaKey, target }: MouseEvent, { id, data }: FlowNode): void {
   const selectsMore = shiftKey || ctrlKey || metaKey;
   const isOnButton = target instanceof Element && target.closest('button') !== null;
-  if (selectsMore || isOnButton || !isNarrow() || (data.kind === 'card' && data.ghost)) return;
+  const isGhost = data.kind === 'card' && data.ghost;
+  if (selectsMore || isOnButton || isGhost) return;
   useUi.setState({ inspectorOpen: true });
-  if (data.kind === 'card') useCanvas.getState().show(id);
+  if (data.kind === 'card' && isNarrow()) useCanvas.getState().show(id);
 }
 
 /** Renders the cluster as a diagram, editable if the document lists its nodes; with `tools`, also its buttons and the minimap. */

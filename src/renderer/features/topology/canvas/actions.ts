@@ -1,16 +1,31 @@
 /** Adds items to the canvas by drag and drop or by click; each action is one undo step. */
+
+import { newRoles } from '../../../../shared/features/inventory/join-hosts.js';
 import type { Position } from '../../../../shared/ipc/index.js';
 import { msg } from '../../../../shared/text/index.js';
-import { addDatacenter, addNode, type NodeRef, setBootstrap } from '../../../../shared/topology/index.js';
+import {
+  addDatacenter,
+  addNode,
+  type NodeRef,
+  type Role,
+  setBootstrap,
+} from '../../../../shared/topology/index.js';
 import { moveToHost } from '../../../commands/drawn-nodes.js';
 import { attempt, notify } from '../../../commands/notify.js';
 import { useUi } from '../../../stores/ui.js';
+import { deployedDatacenters } from '../../../stores/visit.js';
+import { isNarrow } from '../panels.js';
 import { areaIds, areaNear, cardAt, pinned, snap } from './arrange.js';
 import { type Dragged, type PaletteItem, receivingCard } from './drag.js';
 import { CARD, type Size } from './layout.js';
 import { addToLayout, currentAreas, doc, idOf, place, useCanvas } from './state.js';
 
 const ui = () => useUi.getState();
+
+/** A deployed cluster's graph opens without the inspector. In a narrow window it would cover the item. */
+function unfoldDetails(): void {
+  if (!isNarrow()) useUi.setState({ inspectorOpen: true });
+}
 
 /** A new card has no list, so it is no higher than a small one. */
 const centred = (at: Position, { width }: Size): Position => ({
@@ -25,6 +40,7 @@ export function goTo(ref: NodeRef, reveal = true): void {
   const role = draft.datacenters[ref.datacenter]?.nodes[ref.node]?.role;
   if (area !== undefined && role === 'client') useCanvas.getState().expand(area);
   ui().select([{ kind: 'node', ...ref }]);
+  unfoldDetails();
   const id = idOf(ref);
   if (reveal && id !== undefined) useCanvas.getState().show(id);
 }
@@ -46,6 +62,7 @@ function insertDatacenter(at: Position | undefined): void {
   const area = currentAreas()[datacenter];
   if (at !== undefined && area !== undefined) addToLayout({ [area.id]: { x: snap(at.x), y: snap(at.y) } });
   ui().select([{ kind: 'datacenter', datacenter }]);
+  unfoldDetails();
   if (area !== undefined) useCanvas.getState().show(area.id);
 }
 
@@ -75,11 +92,14 @@ export function nodeOnHost(host: string): NodeRef | undefined {
 }
 
 /** Adds a node on a host. If the host already has a node, that node is shown instead. */
-export function placeHost(host: string, at?: Position, role: 'server' | 'client' = 'server'): void {
+export function placeHost(host: string, at?: Position, chosen?: Role): void {
   attempt(() => {
     const known = nodeOnHost(host);
     if (known !== undefined) return goTo(known);
-    insert({ datacenter: datacenterFor(at), role, host }, at);
+    const datacenter = datacenterFor(at);
+    const drawn = doc().model.draft.datacenters[datacenter];
+    const [role = 'client'] = newRoles([{ role: chosen }], drawn, deployedDatacenters());
+    insert({ datacenter, role, host }, at);
   });
 }
 
