@@ -146,7 +146,9 @@ const SNIPPETS: Readonly<Record<Preset, (setting: Setting) => readonly Snippet[]
       'command:',
       '  - --entrypoints.web.address=:80',
       '  - --providers.consulcatalog.exposedByDefault=false',
-      '  - --providers.consulcatalog.watch=true',
+      '  - --providers.consulcatalog.refreshInterval=2s',
+      '  - --providers.consulcatalog.stale=true',
+      '  - --serversTransport.forwardingTimeouts.dialTimeout=1s',
     ),
   ],
   // Prometheus takes the token from the environment, but the address only from its configuration.
