@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
  * npm run demo: sets up a fresh clone, deploys a new cluster on three practice hosts, starts a shop's containers there, and opens the app on
- * their graph. One container has crashed, and the user starts it. Without a display, the demo saves screenshots instead. `--cli` stays in
+ * their graph. Two containers have crashed, and a release is half finished. Without a display, the demo saves screenshots instead. `--cli` stays in
  * the terminal, and ends with a redeploy under requests. `--consul FILE` uses another Consul. `--apply` is accepted, and changes nothing.
  *
  * The demo has a data directory of its own, so `npm run demo -- COMMAND…` runs a command of Raftyard there.
@@ -10,7 +10,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { rangeConsul } from './lib/consul-files.mjs';
-import { answers, containerOf, MAILER, startShop, urlOf } from './lib/demo-containers.mjs';
+import { answers, containerOf, MAILER, startShop, urlOf, WORKER } from './lib/demo-containers.mjs';
 import { redeployUnderRequests } from './lib/demo-redeploy.mjs';
 import { display, hasDisplay } from './lib/display.mjs';
 import { electronRuntime } from './lib/electron.mjs';
@@ -75,10 +75,12 @@ async function practiceHosts() {
 
 async function inTheTerminal(hosts) {
   await must('Listing the containers', ...raftyard('containers', document));
-  heading('Repair the crash');
-  const start = `docker start ${containerOf(MAILER)}`;
-  console.log(`${MAILER.hosts[0]}$ ${start}`);
-  await hosts.run(MAILER.hosts[0], start);
+  heading('Repair the crashes');
+  for (const service of [MAILER, WORKER]) {
+    const start = `docker start ${containerOf(service)}`;
+    console.log(`${service.hosts[0]}$ ${start}`);
+    await hosts.run(service.hosts[0], start);
+  }
   await answers(hosts, MAILER);
   console.log(`${urlOf(MAILER)} answers again.`);
   await must('Reading the status', ...raftyard('status', document));
@@ -89,6 +91,7 @@ async function inTheTerminal(hosts) {
 /** Runs the app until the user closes it. */
 function inTheApp(executable, args) {
   console.log(`The app opens on the cluster's graph. Choose Start on the crashed ${MAILER.name}.`);
+  console.log(`The Overview also shows the crashed ${WORKER.name}, and that web runs in two versions.`);
   console.log('Close the app to end the demo.');
   return run(executable, args);
 }
@@ -131,10 +134,14 @@ async function demo() {
   await must('Deploying the cluster', ...raftyard('apply', document, '--yes'));
 
   heading('4/4  Containers');
-  console.log('Starting web, api, db, mailer and redis. Small web servers stand in for these programs.');
+  console.log(
+    'Starting web, api, db, mailer, redis and a worker. Small web servers stand in for these programs.',
+  );
   const hosts = await practiceHosts();
   await startShop(hosts);
-  console.log(`The services answered by name, and then the demo made ${MAILER.name} crash.`);
+  console.log(
+    `The services answered by name, and then the demo made ${MAILER.name} and ${WORKER.name} crash.`,
+  );
   console.log(`Setup took ${seconds(Date.now() - started)}.\n`);
 
   const flags = process.platform === 'linux' && process.getuid?.() === 0 ? ['--no-sandbox'] : [];

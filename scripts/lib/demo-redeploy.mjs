@@ -4,6 +4,7 @@ import { answers, CALLER, replacement, urlOf, WEB } from './demo-containers.mjs'
 const CONTAINER = 'shop-visitor';
 const EVERY_MS = 50;
 const TIMEOUT_MS = 5000;
+const RELEASE = '1.6.0';
 
 /**
  * Requests a URL until SIGTERM, and then prints its counts as JSON. Each request resolves the name, connects anew, and is not repeated:
@@ -36,19 +37,19 @@ export async function redeployUnderRequests(hosts) {
       until docker logs ${CONTAINER} | grep -q started; do sleep 0.2; done`,
     );
     console.log(`A container on ${CALLER} requests ${urlOf(WEB)} every ${EVERY_MS} ms, without retries.`);
-    console.log('On each host, ship-v2.sh removes the web container and starts a new one.');
-    const redeploy = `/opt/consul/redeploy ${WEB.name} sh ship-v2.sh`;
+    console.log(`On each host, ship.sh stops the web container and starts release ${RELEASE}.`);
+    const redeploy = `/opt/consul/redeploy ${WEB.name} sh ship.sh`;
     for (const host of WEB.hosts) {
-      await run(host, `cat >/root/ship-v2.sh <<'END'\n${replacement(WEB, host, image, 'v2')}\nEND`);
+      await run(host, `cat >/root/ship.sh <<'END'\n${replacement(WEB, host, image, RELEASE)}\nEND`);
       console.log(`\n${host}$ ${redeploy}`);
       console.log(await run(host, `cd /root; ${redeploy}`));
     }
     await answers(hosts, WEB);
     const last = await run(CALLER, `docker stop ${CONTAINER} >/dev/null; docker logs --tail 1 ${CONTAINER}`);
     const { sent, failed, releases } = JSON.parse(last);
-    console.log(
-      `\n${failed} of ${sent} requests failed. Release v1 answered ${releases.v1 ?? 0}, and v2 answered ${releases.v2 ?? 0}.`,
-    );
+    console.log(`\n${failed} of ${sent} requests failed.`);
+    for (const release of Object.keys(releases).sort())
+      console.log(`Release ${release} answered ${releases[release]}.`);
     return failed;
   } finally {
     await run(CALLER, remove);

@@ -9,12 +9,13 @@ const WAIT_MS = 120_000;
 /**
  * Waits until the graph shows the demo's containers and the round-trip times.
  * @param {import('playwright').Page} page
- * @returns the button that starts the crashed container
+ * @returns the button that starts the crashed mailer
  */
 export async function shopOnGraph(page) {
   const canvas = page.getByTestId('canvas');
-  const start = canvas.getByTestId('crash-start');
+  const start = canvas.getByTestId('row-mailer').getByTestId('crash-start');
   await start.waitFor();
+  await canvas.getByTestId('row-worker').getByTestId('crash-start').waitFor();
   await canvas.getByTestId('row-db').locator('[data-exposure="private"]').waitFor();
   await canvas.getByTestId('row-redis').waitFor();
   // Serf needs time to compute network coordinates.
