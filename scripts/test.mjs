@@ -5,7 +5,7 @@
  * npm run test:ci (`--ci`): the same, except for the host and app files of the other two turns; see tests/turns.json.
  * npm run test:more (`--more`): also the repetitions and combinations that CI omits.
  *
- *   --part NAME[,NAME…]  runs only these parts, and sets up only what they need
+ *   --part NAME[,NAME…]  runs and sets up only these: lint, unit, story, integration, e2e, packaging, or launch, which starts the package
  *   --area NAME          runs only the host and app tests in the folders of this name; npm run test:area adds `--more`
  *   --shard I/N          runs one of N shares of each part's files; lint belongs to the first
  *   --consul FILE…       uses another Consul, given as a binary or a `docker save` archive

@@ -1,4 +1,12 @@
-/** `npm run faults -- --events`; docs/development/testing.md describes the options. */
+/**
+ * npm run faults -- --events all: measures what applications notice of single events.
+ *
+ *   --events NAME[,NAME…]  runs only the events whose names begin so; an unknown name lists them all
+ *   --system NAME          runs only `raftyard` or `swarm`
+ *   --rounds N             sets the rounds for a killed container and a lost host; default 3
+ *   --results FILE         appends each result there; default faults.jsonl. The table shows each event's last run on the same versions
+ *   --keep                 keeps the cluster for the next run. After an interrupted event, run `raftyard range down --name events`
+ */
 import { appendFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { resolve } from 'node:path';
