@@ -1,4 +1,4 @@
-/** The examples of the guide's pages on containers and applications. The stories run exactly these. */
+/** The examples of the guide's pages. The stories and the host tests run exactly these. */
 import { readFileSync } from 'node:fs';
 
 /** Returns the pages' YAML examples by the name in their first line. */
@@ -17,6 +17,13 @@ export function guideScript(name: 'containers' | 'restart', language: 'en' | 'zh
   const [, script] = /^```sh\n(#!\/bin\/sh\n.*?)^```/ms.exec(page) ?? [];
   if (script === undefined) throw new Error(`the guide has no script in ${name}.md`);
   return script;
+}
+
+/** Returns the files of the page on the internet, by the name in their first line. Some have the same names as those of other pages. */
+export function internetExamples(language: 'en' | 'zh' = 'en'): ReadonlyMap<string, string> {
+  const page = readFileSync(`docs/guide/${language}/internet.md`, 'utf8');
+  const blocks = [...page.matchAll(/^```(?:yaml|caddyfile)\n# ([^\n]+)\n(.*?)^```/gms)];
+  return new Map(blocks.map(([, name = '', text = '']) => [name, text]));
 }
 
 /** Returns one example. */

@@ -91,6 +91,14 @@ const IMAGES = {
       await run('ln', '-s', 'redis-check-rdb', join(root, 'usr/bin/redis-server'));
     },
   },
+  'caddy:2': {
+    // The directories are those of the official image.
+    changes: [
+      'ENV XDG_CONFIG_HOME=/config XDG_DATA_HOME=/data',
+      'CMD ["caddy", "run", "--config", "/etc/caddy/Caddyfile", "--adapter", "caddyfile"]',
+    ],
+    build: (root) => debian(root, 'caddy'),
+  },
   'traefik:v3': {
     changes: [
       'ENTRYPOINT ["/traefik", "--global.checkNewVersion=false", "--global.sendAnonymousUsage=false"]',

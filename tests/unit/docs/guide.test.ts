@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { zh as catalogue } from '../../../src/shared/text/chinese.js';
-import { guideExamples, guideScript } from '../../compatibility/applications/guide.js';
+import { guideExamples, guideScript, internetExamples } from '../../compatibility/applications/guide.js';
 import { commandsIn, hints, manualPages, unknownIn } from './mentions.js';
 
 const LANGUAGES = ['en', 'zh'] as const;
@@ -52,9 +52,11 @@ it.each(PAGES)('%s has the same sections and pictures in both languages', (page)
   expect(pictures(read('en', page))).not.toEqual([]);
 });
 
-it('has the examples that the compatibility stories run in both languages', () => {
+it('has the examples that the tests run in both languages', () => {
   expect(guideExamples('en').size).toBeGreaterThan(10);
   expect(guideExamples('zh')).toEqual(guideExamples('en'));
+  expect(internetExamples('en').size).toBe(4);
+  expect(internetExamples('zh')).toEqual(internetExamples('en'));
   for (const page of ['containers', 'restart'] as const)
     expect(guideScript(page, 'zh')).toBe(guideScript(page));
 });
