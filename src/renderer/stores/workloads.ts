@@ -62,12 +62,16 @@ function clusterWorkloads({ topology, liveState, watching, listings }: Readings)
   return last;
 }
 
-/** Returns every host that has a node, in the order of the document. No host is read while the window is hidden. */
-export function useClusterWorkloads(): readonly HostWorkloads[] {
+/**
+ * Returns every host that has a node, in the order of the document. No host is read while the window is hidden.
+ * @param isAsked also reads the hosts of a cluster without registrars
+ */
+export function useClusterWorkloads(isAsked = false): readonly HostWorkloads[] {
   const topology = useDocument(({ valid }) => valid?.topology);
   const liveState = useLive((state) => state.liveState);
   const watching = useLive((state) => state.watching);
-  const listings = useContainersOf(topology?.registerContainers === undefined ? NONE : hostsOf(topology));
+  const readsHosts = topology !== undefined && (isAsked || topology.registerContainers !== undefined);
+  const listings = useContainersOf(readsHosts ? hostsOf(topology) : NONE);
   return useMemo(
     () => clusterWorkloads({ topology, liveState, watching, listings }),
     [topology, liveState, watching, listings],
