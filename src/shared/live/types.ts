@@ -156,6 +156,7 @@ export type LiveProblemCode =
   | 'service-maintenance'
   | 'service-withheld'
   | 'service-redeploying'
+  | 'redeploy-stalled'
   | 'host-unreachable'
   | 'docker-unavailable'
   // No longer reported, but part of the released JSON schema.
