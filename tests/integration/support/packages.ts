@@ -5,7 +5,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { debianMirror } from '../../../src/main/range/mirror.js';
-import { DEFAULT_SUITE, SUITES, type Suite } from '../../../src/main/range/suites.js';
+import { DEFAULT_SUITE, SUITES, type Suite, type SuiteName } from '../../../src/main/range/suites.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../support/temporary.js';
 import { givenSuite } from './given.js';
@@ -13,22 +13,21 @@ import { onHost } from './range.js';
 
 const run = promisify(execFile);
 
-const { suite = DEFAULT_SUITE } = givenSuite();
-const { systemdOf }: Suite = SUITES[suite];
+const { suite: hostsSuite = DEFAULT_SUITE } = givenSuite();
+const { systemdOf }: Suite = SUITES[hostsSuite];
 
 /** A part of systemd must come from the same release as the hosts' systemd. */
 const withRelease = (name: string): string =>
   systemdOf !== undefined && name.startsWith('systemd-') ? `${name}/${systemdOf}` : name;
 
-/** Options with which apt fetches from the hosts' Debian release; none if this computer has the same. */
-async function release(): Promise<readonly string[]> {
+/** Options with which apt fetches from a Debian release; none if this computer has the same. */
+async function release(suite: SuiteName): Promise<readonly string[]> {
   if (readFileSync('/etc/os-release', 'utf8').includes(`VERSION_CODENAME=${suite}\n`)) return [];
   const folder = temporaryFolder('raftyard-apt-');
   const [mirror = 'https://deb.debian.org/debian'] = await debianMirror();
   writeFileSync(
     join(folder, 'sources.list'),
-    [SUITES[suite].release, systemdOf ?? []]
-      .flat()
+    [...new Set([SUITES[suite].release, systemdOf ?? []].flat())]
       .map((name) => `deb [check-valid-until=no] ${mirror} ${name} main\n`)
       .join(''),
   );
@@ -43,14 +42,14 @@ async function release(): Promise<readonly string[]> {
   await run('apt-get', ['-qq', ...options, 'update']);
   return options;
 }
-let released: ReturnType<typeof release> | undefined;
+const released: Partial<Record<SuiteName, ReturnType<typeof release>>> = {};
 
 /** Downloads packages to this computer; returns their files. */
-export async function fetched(names: readonly string[]): Promise<string[]> {
+export async function fetched(names: readonly string[], suite: SuiteName = hostsSuite): Promise<string[]> {
   const folder = join(temporaryFolder('raftyard-packages-'), 'debs');
   mkdirSync(folder);
-  released ??= release();
-  const options = ['-qq', ...(await released)];
+  released[suite] ??= release(suite);
+  const options = ['-qq', ...(await released[suite])];
   const download = () => run('apt-get', [...options, 'download', ...names.map(withRelease)], { cwd: folder });
   try {
     await download();
