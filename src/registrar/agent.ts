@@ -21,6 +21,7 @@ export interface AgentService {
 export interface AgentCheck {
   readonly CheckID: string;
   readonly ServiceID: string;
+  readonly Name?: string;
   readonly Status: string;
   readonly Output?: string;
   readonly Notes?: string;
@@ -31,6 +32,11 @@ export interface AgentCheck {
 export interface AgentState {
   readonly services: readonly AgentService[];
   readonly checks: readonly AgentCheck[];
+}
+
+export interface CatalogNode {
+  readonly Node: string;
+  readonly Address: string;
 }
 
 /** An instance in the catalog, with its own checks and those of its node. */
@@ -80,6 +86,8 @@ export class ConsulAgent {
       health: (name: string) => health(name, true),
       /** Without a token, the agent uses the one with which it answers DNS queries. */
       healthForDns: (name: string) => health(name, false),
+      nodesForDns: async (): Promise<CatalogNode[]> =>
+        JSON.parse(await call('GET', 'catalog/nodes?stale', undefined, false)) ?? [],
       async read(): Promise<AgentState> {
         const [services, checks] = await Promise.all([
           values<AgentService>('agent/services'),

@@ -16,6 +16,7 @@ import { exitsFile, readExits, settingsReader, writeState } from './files.js';
 import { HttpError, messageOf } from './http.js';
 import { Reconciler } from './reconciler.js';
 import type { Host } from './redeploy/host.js';
+import { Sightings } from './redeploy/last-instance.js';
 import { serve } from './redeploy/run.js';
 import { Watcher } from './watcher.js';
 
@@ -56,6 +57,8 @@ export class Registrar {
     this.#settings = this.#readSettings();
     const engine = new Engine(this.#settings.dockerSocket);
     this.#host = {
+      runs: new Set(),
+      sightings: new Sightings(),
       holds: new Set(),
       listeners: new Set(),
       engine,

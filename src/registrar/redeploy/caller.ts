@@ -1,11 +1,15 @@
 /**
  * The registrar's end of the connection to `redeploy`, which is also its lease. Both ends send lines.
  *
- * The program sends its arguments as JSON, then `renew` every second, `ready` when asked, and `ended CODE` after the command.
- * The registrar sends `say TEXT`, `warn TEXT`, `ready`, `run` and `exit CODE`.
+ * The program sends its arguments as JSON, then `renew` every second, `ready PID MACHINE` when asked, and `ended CODE` after the command.
+ * The registrar sends `say TEXT`, `warn TEXT`, `ready`, `run tell-pid` and `exit CODE`.
+ *
+ * Either end may be of an earlier release, because users copy the program. An earlier registrar ignores the words after `ready`, and takes
+ * any line after `run` for the command's end. So the program sends `started PID` only after `tell-pid`, which an earlier one ignores.
  */
 import { createInterface } from 'node:readline';
 import type { Duplex } from 'node:stream';
+import { machineIn, pidIn, type RedeployProcesses } from '../../shared/values/turn-report.js';
 
 export const LEASE_MS = 15_000;
 
@@ -69,15 +73,20 @@ export class Caller {
   }
 
   /** Waits until the program has printed everything. One that is suspended must not find `run` after its lease has expired. */
-  async ready(): Promise<void> {
+  async ready(): Promise<RedeployProcesses> {
     this.#send('ready');
-    await this.next();
+    const [, pid, machine] = (await this.next()).split(' ');
+    return { programPid: pidIn(pid), machine: machineIn(machine) };
   }
 
   /** Lets the program run the command, and returns its exit code. */
-  async run(): Promise<string> {
-    this.#send('run');
-    return (await this.next()).replace('ended ', '');
+  async run(onStart: (pid: number | undefined) => void): Promise<string> {
+    this.#send('run tell-pid');
+    for (;;) {
+      const [word, value = ''] = (await this.next()).split(' ');
+      if (word !== 'started') return value;
+      onStart(pidIn(value));
+    }
   }
 
   exit(code: number): void {

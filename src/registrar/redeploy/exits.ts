@@ -6,6 +6,7 @@ import type { Ended } from './release.js';
 
 export class StartedContainers {
   readonly #started = new Map<string, { container: InspectedContainer; exit?: ContainerExit | undefined }>();
+  readonly #exitedByItself = new Set<string>();
   /** The engine repeats earlier events when the registrar connects again. */
   readonly #since = Date.now();
 
@@ -13,6 +14,11 @@ export class StartedContainers {
 
   has(id: string): boolean {
     return this.#started.has(id);
+  }
+
+  /** Returns whether any container, also an older one, has exited although nobody stopped it. */
+  hasExitedByItself(id: string): boolean {
+    return this.#exitedByItself.has(id);
   }
 
   get ended(): Ended[] {
@@ -25,6 +31,8 @@ export class StartedContainers {
     const { ID, Attributes = {} } = event.Actor;
     if ((event.timeNano ?? event.time * 1e9) / 1e6 < this.#since) return;
     const known = this.#started.get(ID);
+    const isOwnExit = event.Action === 'die' && exit?.requested === false;
+    if (isOwnExit) this.#exitedByItself.add(ID);
     if (event.Action === 'die' && known !== undefined) known.exit = exit;
     if (event.Action !== 'start' || known !== undefined) return;
     // An event has the container's labels, but neither its variables nor its ports.

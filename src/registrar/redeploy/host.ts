@@ -1,13 +1,22 @@
-/** What a redeploy needs of the registrar. */
+/** What the stages of a redeploy work with. */
 import type { ContainerExit } from '../../shared/capabilities/registrar/labels/exits.js';
 import type { RegistrarSettings } from '../../shared/capabilities/registrar/labels/settings.js';
 import type { AgentApi } from '../agent.js';
 import type { Containers } from '../containers.js';
 import type { ContainerEvent, Engine } from '../engine.js';
+import type { Blockage } from './blockage.js';
+import type { Caller } from './caller.js';
 import type { Hold } from './hold.js';
+import type { Sightings } from './last-instance.js';
+import type { Reader } from './reader.js';
+import type { Request } from './request.js';
 
+/** What a redeploy needs of the registrar. */
 export interface Host {
-  /** The holds of all runs, which each pass honors. */
+  /** In the order of their arrival. */
+  readonly runs: Set<Run>;
+  readonly sightings: Sightings;
+  /** The holds of the runs that have claims, which each pass honors. */
   readonly holds: Set<Hold>;
   /** Each is called with Docker's events, and the container's last exit. */
   readonly listeners: Set<(event: ContainerEvent, exit: ContainerExit | undefined) => void>;
@@ -18,4 +27,16 @@ export interface Host {
   containers(): Containers;
   /** Starts a pass. */
   wake(): void;
+}
+
+/** One call of the program. */
+export interface Run {
+  readonly host: Host;
+  readonly caller: Caller;
+  readonly request: Request;
+  readonly hold: Hold;
+  readonly reader: Reader;
+  readonly blockage: Blockage;
+  /** The holds of the runs on this host whose turns for other services overlapped this one's. */
+  readonly neighbors: Set<Hold>;
 }

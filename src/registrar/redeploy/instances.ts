@@ -9,10 +9,18 @@ import type { AgentCheck, AgentState } from '../agent.js';
 
 /** An instance that the labels of a running container define. */
 export interface Instance {
-  /** Changes when its container is replaced or restarted. */
+  /** Changes when its container is replaced or restarted, but not when it is renamed, as the service's ID does. */
   readonly key: string;
   readonly container: { readonly id: string; readonly name: string };
+  /** The name of the container's image, and its short ID, because a tag can move. */
+  readonly image: string;
   readonly service: ServiceDefinition;
+}
+
+function imageOf({ Image: fullId = '', Config }: InspectedContainer): string {
+  const id = fullId.replace('sha256:', '').slice(0, 12);
+  const name = Config?.Image ?? id;
+  return name.includes(id) ? name : `${name} (${id})`;
 }
 
 export const isSameName = (a: string, b: string): boolean => a.toLowerCase() === b.toLowerCase();
@@ -21,12 +29,12 @@ export function instancesOf(
   services: readonly ServiceDefinition[],
   running: readonly InspectedContainer[],
 ): Instance[] {
-  const containers = new Map(running.map((one) => [one.Id, one]));
+  const containers = new Map(running.map((container) => [container.Id, container]));
   return services.flatMap((service) => {
     const found = containers.get(containerOfService(service.Meta) ?? '');
     if (found === undefined) return [];
-    const key = `${service.ID} ${found.Id} ${found.State?.StartedAt}`;
-    return { key, container: { id: found.Id, name: containerName(found) }, service };
+    const key = `${service.Name} ${found.Id} ${found.State?.StartedAt}`;
+    return { key, container: { id: found.Id, name: containerName(found) }, image: imageOf(found), service };
   });
 }
 

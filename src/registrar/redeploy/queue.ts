@@ -5,6 +5,8 @@
 import { CONTAINER_META, labelCheckId } from '../../shared/capabilities/registrar/labels/ownership.js';
 import type { ServiceDefinition } from '../../shared/capabilities/registrar/labels/types.js';
 import { type ClaimPhase, isClaimId } from '../../shared/values/claims.js';
+import { claimCheckName, type TurnReport, turnReportIn } from '../../shared/values/turn-report.js';
+import type { HeldTurn } from '../../shared/values/turn-words.js';
 import type { HealthEntry } from '../agent.js';
 import { isCritical } from './instances.js';
 
@@ -25,7 +27,11 @@ export interface ClaimState {
   beat: number;
   /** Increases while the run makes progress, or the runs that it waits for do. */
   moves: number;
+  /** Set during the turn. */
+  report?: TurnReport | undefined;
 }
+
+export const secondsSince = (then: number, now: number): number => Math.floor((now - then) / 1000);
 
 /**
  * Returns a claim as the agent gets it.
@@ -35,7 +41,7 @@ export function claimService(
   id: string,
   name: string,
   at: Pick<ServiceDefinition, 'Address' | 'Port'>,
-  { phase, ticket, beat, moves }: ClaimState,
+  { phase, ticket, beat, moves, report }: ClaimState,
 ): ServiceDefinition {
   return {
     ID: id,
@@ -53,7 +59,7 @@ export function claimService(
     Checks: [
       {
         CheckID: labelCheckId(id),
-        Name: 'Redeploy in progress',
+        Name: claimCheckName(report),
         Notes: phase,
         Status: 'critical',
         // The agent removes a claim whose registrar does not come back.
@@ -67,8 +73,10 @@ export function claimService(
 export interface Claim {
   readonly id: string;
   readonly node: string;
+  readonly service: string;
   readonly phase: string;
-  /** Until its run has told its ticket, the lowest that this can be. */
+  readonly report?: TurnReport | undefined;
+  /** The lowest that this can be: its run may not have told its ticket yet, or have taken a later one. */
   readonly ticket: number;
   readonly moves: string;
   readonly modifyIndex: number;
@@ -83,40 +91,83 @@ export const claimsIn = (entries: readonly HealthEntry[]): Claim[] =>
     return {
       id: Service.ID,
       node: Node.Node,
+      service: Service.Service,
       phase: own.Notes ?? '',
+      report: turnReportIn(own.Name ?? ''),
       ticket: Number(Service.Meta?.[TICKET_META] ?? Service.CreateIndex),
       moves: Service.Meta?.[MOVES_META] ?? '',
       modifyIndex: Service.ModifyIndex,
     };
   });
 
+/** A run's place among the others. */
+export interface Place {
+  /** The nodes that go first. */
+  readonly ahead: readonly string[];
+  /** The turn of the first of them, if it has begun. */
+  readonly turn: HeldTurn | undefined;
+  /** The ticket of the run that waits right behind this one. */
+  readonly nextTicket: number | undefined;
+  /** The node whose turn has failed since this run joined. */
+  readonly failed: string | undefined;
+  /** Whether the queue has moved since the last call. */
+  readonly hasMoved: boolean;
+}
+
+/** When this run first saw a claim in its present phase, and in its present version. */
+interface Seen {
+  readonly claim: Claim;
+  readonly phaseAt: number;
+  readonly writtenAt: number;
+}
+
+/** Adds the time since the report was written. For a host that reports nothing, only the time that this run has waited is known. */
+function heldTurn({ claim: { node, service, report }, phaseAt, writtenAt }: Seen, now: number): HeldTurn {
+  const unreported = secondsSince(report === undefined ? phaseAt : writtenAt, now);
+  const turnSeconds = (report?.turnSeconds ?? 0) + unreported;
+  const stageSeconds = (report?.stageSeconds ?? 0) + unreported;
+  return { node, service, report: { ...report, turnSeconds, stageSeconds } };
+}
+
+const hasTurn = ({ phase }: Claim): boolean => phase === 'turn';
+
 /** One run's view of the others. It measures time only by its own clock. */
 export class Queue {
-  #seen = new Map<string, { readonly modifyIndex: number; readonly at: number }>();
+  #seen = new Map<string, Seen>();
   #ahead = '';
 
-  /**
-   * Returns who goes first, whose turn has failed since this run joined, and whether the queue has moved since the last call.
-   * @param others the claims of other runs, on all services of this one
-   */
-  read(others: readonly Claim[], ticket: number, now: number) {
-    this.#seen = new Map(
-      others.map(({ id, modifyIndex }) => {
-        const last = this.#seen.get(id);
-        return [id, last?.modifyIndex === modifyIndex ? last : { modifyIndex, at: now }];
-      }),
-    );
-    const ahead = others
-      .filter(({ id }) => now - (this.#seen.get(id)?.at ?? now) < VOID_MS)
-      .filter((one) => one.phase === 'turn' || (one.phase !== 'failed' && one.ticket < ticket))
-      .sort((a, b) => Number(b.phase === 'turn') - Number(a.phase === 'turn') || a.ticket - b.ticket);
+  /** @param firstTicket the one with which the run joined */
+  constructor(private readonly firstTicket: number) {}
+
+  /** @param others the claims of other runs, on all services of this one */
+  read(others: readonly Claim[], ticket: number, now: number): Place {
+    this.#seen = new Map(others.map((claim) => [claim.id, this.#see(claim, now)]));
+    const active = [...this.#seen.values()]
+      .filter(({ claim, writtenAt }) => claim.phase !== 'failed' && now - writtenAt < VOID_MS)
+      .sort(({ claim: a }, { claim: b }) => Number(hasTurn(b)) - Number(hasTurn(a)) || a.ticket - b.ticket);
+    const ahead = active.filter(({ claim }) => hasTurn(claim) || claim.ticket < ticket);
+    const holder = ahead.find(({ claim }) => hasTurn(claim));
     const before = this.#ahead;
-    this.#ahead = ahead.map(({ id, phase, moves }) => `${id} ${phase} ${moves}`).join();
+    this.#ahead = ahead.map(({ claim: { id, phase, moves } }) => `${id} ${phase} ${moves}`).join();
+    // A failed claim is not written again, so its index is the moment of the failure.
+    const failed = others.find(
+      ({ phase, modifyIndex }) => phase === 'failed' && modifyIndex > this.firstTicket,
+    );
     return {
-      ahead: [...new Set(ahead.map(({ node }) => node))],
-      // A failed claim is not written again, so its index is the moment of the failure.
-      failed: others.find(({ phase, modifyIndex }) => phase === 'failed' && modifyIndex > ticket)?.node,
+      ahead: [...new Set(ahead.map(({ claim }) => claim.node))],
+      turn: holder === undefined ? undefined : heldTurn(holder, now),
+      nextTicket: active.find((seen) => !ahead.includes(seen))?.claim.ticket,
+      failed: failed?.node,
       hasMoved: before !== this.#ahead,
+    };
+  }
+
+  #see(claim: Claim, now: number): Seen {
+    const last = this.#seen.get(claim.id);
+    return {
+      claim,
+      phaseAt: last?.claim.phase === claim.phase ? last.phaseAt : now,
+      writtenAt: last?.claim.modifyIndex === claim.modifyIndex ? last.writtenAt : now,
     };
   }
 }

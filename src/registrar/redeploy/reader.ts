@@ -59,6 +59,7 @@ export class Reader {
       agent,
       instances: instances.filter(({ service }) => isSameName(service.Name, found.name)),
     }));
+    for (const survey of surveys) this.host.sightings.note(survey);
     return { surveys, view, instances };
   }
 

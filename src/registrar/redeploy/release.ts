@@ -117,18 +117,3 @@ export function pendingIn(release: Release): Pending[] {
   ];
   return [...exits, ...texts.map((text) => ({ text }))];
 }
-
-/** Returns why a name in a list was wrong: this host does not have it, and the command has replaced a service that was not named. */
-export function mistakenName(
-  before: readonly Instance[],
-  { surveys, instances }: { readonly surveys: readonly Local[]; readonly instances: readonly Instance[] },
-): string | undefined {
-  const absent = surveys.find((one) => one.instances.length === 0);
-  const replaced = before.find(
-    ({ key, service }) =>
-      !surveys.some(({ name }) => isSameName(name, service.Name)) &&
-      !instances.some((one) => one.key === key),
-  );
-  if (absent === undefined || replaced === undefined) return undefined;
-  return `This host has no instance of ${absent.name}, but the command has replaced ${replaced.service.Name}, which was not named.`;
-}

@@ -13,6 +13,8 @@ export interface Request {
 
 export class UsageError extends Error {}
 
+export const seconds = (ms: number): string => `${ms / 1000} s`;
+
 const DAY_MS = 86_400_000;
 
 function timeOf(option: string, text: string): number {

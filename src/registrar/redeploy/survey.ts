@@ -18,6 +18,9 @@ export interface Survey {
   readonly visible: readonly HealthEntry[];
 }
 
+export const namesIn = (surveys: readonly Pick<Survey, 'name'>[]): string =>
+  surveys.map(({ name }) => name).join(', ');
+
 /** Returns whether ACLs hide this node's instances from DNS. The run's own claim shows that at any time. */
 export function isHidden({ node, here, visible }: Survey): boolean {
   const isOwn = ({ Node }: HealthEntry): boolean => isSameName(Node.Node, node);

@@ -1,12 +1,11 @@
 /** Waits until a run may replace this host's instances, and decides which of them leave DNS. */
-import type { Caller } from './caller.js';
-import type { Hold } from './hold.js';
-import type { Host } from './host.js';
-import { isUndecided } from './instances.js';
-import { BEAT_MS, claimsIn, Queue } from './queue.js';
-import { Failure, type Reader, type Reading } from './reader.js';
-import type { Request } from './request.js';
-import { healthyElsewhere, obstacleOf, type Survey, servingIn } from './survey.js';
+import type { CatalogNode } from '../agent.js';
+import type { Run } from './host.js';
+import { isSameName, isUndecided } from './instances.js';
+import { lastInstanceAdvice } from './last-instance.js';
+import { BEAT_MS, claimsIn, type Place, Queue } from './queue.js';
+import { Failure, type Reading } from './reader.js';
+import { healthyElsewhere, namesIn, obstacleOf, type Survey, servingIn } from './survey.js';
 
 /** An election, or a registrar that has just started, needs this long. */
 const START_MS = 5000;
@@ -14,16 +13,8 @@ const START_MS = 5000;
 export const SYNC_MS = 15_000;
 /** After a restart of the agent, a check runs within its interval, by default 10 s. */
 const UNDECIDED_MS = 12_000;
-/** A host that starts together with this one may be about to repair the other instance. */
-const LAST_MS = 5000;
-
-export interface Run {
-  readonly host: Host;
-  readonly caller: Caller;
-  readonly request: Request;
-  readonly hold: Hold;
-  readonly reader: Reader;
-}
+/** A host that was started together with this one may be about to repair the other instance. A slow SSH login can take 25 s. */
+const REPAIR_MS = 30_000;
 
 export interface Turn {
   readonly reading: Reading;
@@ -33,34 +24,140 @@ export interface Turn {
   readonly last: readonly Survey[];
 }
 
-export const namesIn = (surveys: readonly Pick<Survey, 'name'>[]): string =>
-  surveys.map(({ name }) => name).join(', ');
+const ownClaims = ({ hold }: Run, { surveys }: Reading) =>
+  surveys.flatMap(({ here }) =>
+    here.flatMap(({ Service }) => (hold.claimIds.includes(Service.ID) ? Service : [])),
+  );
 
 /** Registers the run's claims, and returns its ticket. */
-async function join({ host, caller, hold, reader }: Run): Promise<number> {
+async function join(run: Run): Promise<number> {
+  const { host, caller, hold, reader } = run;
   await reader.until(caller.signal, START_MS, () => true);
   host.holds.add(hold);
   host.wake();
   const deadline = performance.now() + SYNC_MS;
-  return await reader.until(caller.signal, SYNC_MS, ({ surveys }) => {
-    const own = surveys.flatMap(({ here }) =>
-      here.flatMap(({ Service }) => (hold.claimIds.includes(Service.ID) ? Service.CreateIndex : [])),
-    );
-    if (own.length === surveys.length) return Math.max(...own);
+  return await reader.until(caller.signal, SYNC_MS, (reading) => {
+    const own = ownClaims(run, reading);
+    const hasAllClaims = own.length === reading.surveys.length;
+    if (hasAllClaims) return Math.max(...own.map(({ CreateIndex }) => CreateIndex));
     if (performance.now() < deadline) return undefined;
     throw new Failure(
-      `The registrar cannot register ${namesIn(surveys)} in the catalog. "raftyard status FILE" shows what to repair.`,
+      `The registrar cannot register ${namesIn(reading.surveys)} in the catalog. "raftyard status FILE" shows what to repair.`,
     );
   });
 }
 
-/** Returns a function that says whether a condition has been true, at each call, for less than `ms`. */
-function forAtMost(ms: number): (condition: boolean) => boolean {
+/** Returns the datacenter's other nodes. They serve only as advice, so a failed read makes that less exact. */
+async function readOtherNodes({ host }: Run): Promise<CatalogNode[]> {
+  const nodes = await host
+    .agent()
+    .nodesForDns()
+    .catch(() => []);
+  return nodes.filter(({ Node }) => !isSameName(Node, host.settings().node));
+}
+
+/** Returns a function that says whether a condition has been true, at each call, for at least `ms`. */
+function forAtLeast(ms: number): (condition: boolean) => boolean {
   let since: number | undefined;
   return (condition) => {
     since = condition ? (since ?? performance.now()) : undefined;
-    return since !== undefined && performance.now() - since < ms;
+    return since !== undefined && performance.now() - since >= ms;
   };
+}
+
+/** One run's wait in the queue of the hosts. */
+class Wait {
+  readonly #queue: Queue;
+  readonly #staysUndecided = forAtLeast(UNDECIDED_MS);
+  readonly #staysUnrepaired = forAtLeast(REPAIR_MS);
+  #ticket: number;
+  #movedAt = performance.now();
+
+  constructor(
+    private readonly run: Run,
+    ticket: number,
+    private readonly otherNodes: readonly CatalogNode[],
+  ) {
+    this.#queue = new Queue(ticket);
+    this.#ticket = ticket;
+  }
+
+  /** Returns undefined while the run must wait. @throws Failure */
+  decide(reading: Reading): Turn | undefined {
+    const { surveys } = reading;
+    const [obstacle] = surveys.flatMap((survey) => obstacleOf(survey) ?? []);
+    if (obstacle !== undefined) throw new Failure(obstacle);
+
+    const serving = surveys.filter((survey) => servingIn(survey).length > 0);
+    const mayEnterDns = this.#mayEnterDns(reading);
+    const hasNothingToProtect = serving.length === 0 && !mayEnterDns;
+    if (hasNothingToProtect) return { reading, protect: [], last: [] };
+
+    const place = this.#placeIn(reading);
+    const hasReleaseToKeep = serving.length > 0;
+    if (place.failed !== undefined && hasReleaseToKeep)
+      throw new Failure(
+        `The redeploy on ${place.failed} failed while this host waited, so this host keeps its release.`,
+      );
+    this.#followQueue(place);
+
+    const last = serving.filter((survey) => healthyElsewhere(survey).length === 0);
+    const needsRepair = last.length > 0 && !this.run.request.last;
+    const isRepairOverdue = this.#staysUnrepaired(needsRepair && place.turn === undefined);
+    const isFirst = place.ahead.length === 0;
+    if (!isFirst || mayEnterDns) return undefined;
+    if (!needsRepair) return { reading, protect: serving.filter((survey) => !last.includes(survey)), last };
+
+    const advice = lastInstanceAdvice(last, this.run.host.sightings, this.otherNodes);
+    if (isRepairOverdue) throw new Failure(...advice, 'Or pass --last to accept an interruption.');
+    this.run.blockage.sayOnce('repair', ...advice, `Waiting up to ${REPAIR_MS / 1000} s for that to begin.`);
+    if (place.nextTicket !== undefined) this.#letPass(place.nextTicket, reading);
+    return undefined;
+  }
+
+  #mayEnterDns({ surveys }: Reading): boolean {
+    const hasUndecided = surveys.some(({ agent, instances }) =>
+      instances.some((instance) => isUndecided(agent, instance)),
+    );
+    return !this.#staysUndecided(hasUndecided) && hasUndecided;
+  }
+
+  #placeIn({ surveys }: Reading): Place {
+    const { host, hold } = this.run;
+    // A failure on this host is that of an earlier run, which stops no later one.
+    const others = surveys
+      .flatMap(({ visible }) => claimsIn(visible))
+      .filter(({ id }) => !hold.claimIds.includes(id))
+      .filter(({ node, phase }) => phase !== 'failed' || !isSameName(node, host.settings().node));
+    return this.#queue.read(others, this.#ticket, performance.now());
+  }
+
+  /** @throws Failure if the queue stands still */
+  #followQueue({ ahead: [first], turn, hasMoved }: Place): void {
+    const { request, hold, blockage } = this.run;
+    if (hasMoved) {
+      this.#movedAt = performance.now();
+      hold.moved();
+    }
+    if (first !== undefined) blockage.sayOnce(first, `Waiting for the redeploy on ${first}.`);
+    blockage.waitFor(turn);
+    // A run tells of its progress only with its next beat.
+    const standsStill = performance.now() - this.#movedAt > request.timeoutMs + BEAT_MS;
+    if (first !== undefined && standsStill) throw blockage.timedOut(first);
+  }
+
+  /**
+   * Goes behind the next run, which may be the repair: one that still serves another of its services must queue. The new ticket is the
+   * index of a later write of the claims, so no other run has the same.
+   */
+  #letPass(nextTicket: number, reading: Reading): void {
+    const { host, hold } = this.run;
+    const lastWrite = Math.max(...ownClaims(this.run, reading).map(({ ModifyIndex }) => ModifyIndex));
+    if (lastWrite > nextTicket) this.#ticket = lastWrite;
+    else hold.beat();
+    hold.claim.ticket = this.#ticket;
+    host.wake();
+  }
 }
 
 /** @throws Failure */
@@ -69,54 +166,7 @@ export async function awaitTurn(run: Run): Promise<Turn> {
   const ticket = await join(run);
   hold.claim.ticket = ticket;
   host.wake();
-  const queue = new Queue();
-  const [mayEnterDns, mayGetCompany] = [forAtMost(UNDECIDED_MS), forAtMost(LAST_MS)];
-  let movedAt = performance.now();
-  let awaited: string | undefined;
-
-  return await reader.until(caller.signal, Math.max(request.timeoutMs, SYNC_MS), (reading) => {
-    const { surveys } = reading;
-    const now = performance.now();
-    const [obstacle] = surveys.flatMap((survey) => obstacleOf(survey) ?? []);
-    if (obstacle !== undefined) throw new Failure(obstacle);
-
-    const serving = surveys.filter((survey) => servingIn(survey).length > 0);
-    const isHeldHere = [...host.holds].some(
-      (other) => other.hasServed && other.withdrawn.some(({ service }) => hold.covers(service.Name)),
-    );
-    const isUnclear = mayEnterDns(
-      !isHeldHere && surveys.some(({ agent, instances }) => instances.some((one) => isUndecided(agent, one))),
-    );
-    if (serving.length === 0 && !isHeldHere && !isUnclear) return { reading, protect: [], last: [] };
-
-    const others = surveys
-      .flatMap(({ visible }) => claimsIn(visible))
-      .filter(({ id }) => !hold.claimIds.includes(id));
-    const { ahead, failed, hasMoved } = queue.read(others, ticket, now);
-    if (failed !== undefined && serving.length > 0)
-      throw new Failure(
-        `The redeploy on ${failed} failed while this host waited, so this host keeps its release.`,
-      );
-    if (hasMoved) {
-      movedAt = now;
-      hold.moved();
-    }
-    const [first] = ahead;
-    if (first !== undefined && first !== awaited) caller.say(`Waiting for the redeploy on ${first}.`);
-    awaited = first;
-    // A run tells of its progress only with its next beat.
-    if (first !== undefined && now - movedAt > request.timeoutMs + BEAT_MS)
-      throw new Failure(
-        `The redeploy on ${first} has made no progress within the timeout. Try again when it has ended, or raise --timeout.`,
-      );
-
-    const last = serving.filter((survey) => healthyElsewhere(survey).length === 0);
-    const isFree = first === undefined && !isHeldHere && !isUnclear;
-    if (mayGetCompany(isFree && last.length > 0 && !request.last) || !isFree) return undefined;
-    if (last.length > 0 && !request.last)
-      throw new Failure(
-        `No other host has a healthy instance of ${namesIn(last)}. Start or repair one first, or pass --last to accept an interruption.`,
-      );
-    return { reading, protect: serving.filter((survey) => !last.includes(survey)), last };
-  });
+  const wait = new Wait(run, ticket, await readOtherNodes(run));
+  const patienceMs = Math.max(request.timeoutMs, SYNC_MS);
+  return await reader.until(caller.signal, patienceMs, (reading) => wait.decide(reading));
 }

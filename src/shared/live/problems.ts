@@ -86,6 +86,7 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'service-maintenance': 'note',
   'service-withheld': 'warning',
   'service-redeploying': 'note',
+  'redeploy-stalled': 'warning',
 };
 const ORDER: readonly ProblemSeverity[] = ['error', 'warning', 'note'];
 

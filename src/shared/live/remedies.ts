@@ -217,6 +217,7 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'service-maintenance': endMaintenance,
   'service-withheld': ofWithheld,
   'service-redeploying': (problem) => [place(problem)],
+  'redeploy-stalled': (problem) => [place(problem)],
   'port-open': () => [PLAN],
   'keyring-differs': suggestedOrPlan,
   'adoption-unfinished': suggestedOrPlan,

@@ -8,7 +8,7 @@ import { Caller, LEASE_MS } from '../../../src/registrar/redeploy/caller.js';
 import { Hold } from '../../../src/registrar/redeploy/hold.js';
 import { type Instance, instancesOf, isUndecided } from '../../../src/registrar/redeploy/instances.js';
 import { type Claim, claimService, claimsIn, Queue } from '../../../src/registrar/redeploy/queue.js';
-import { mistakenName, pendingIn, type Release } from '../../../src/registrar/redeploy/release.js';
+import { pendingIn, type Release } from '../../../src/registrar/redeploy/release.js';
 import { parseRequest, UsageError } from '../../../src/registrar/redeploy/request.js';
 import {
   healthyElsewhere,
@@ -101,7 +101,7 @@ describe('the arguments', () => {
 
 describe('the queue', () => {
   const claim = (node: string, ticket: number, change: Partial<Claim> = {}): Claim => ({
-    ...{ id: node, node, phase: 'waiting', ticket, moves: '0', modifyIndex: ticket },
+    ...{ id: node, node, service: 'web', phase: 'waiting', ticket, moves: '0', modifyIndex: ticket },
     ...change,
   });
 
@@ -117,16 +117,19 @@ describe('the queue', () => {
     ],
     ['a turn that had failed before', claim('n2', 5, { phase: 'failed', modifyIndex: 8 }), [], undefined],
   ])('judges %s', (_title, other, ahead, failed) => {
-    expect(new Queue().read([other], 10, 0)).toMatchObject({ ahead, failed });
+    expect(new Queue(10).read([other], 10, 0)).toMatchObject({ ahead, failed });
   });
 
   it('lets exactly one of two hosts go first, however their claims on two services interleave', () => {
     const [a, b] = [claim('a', 4), claim('b', 3)];
-    expect([new Queue().read([b, b], 4, 0).ahead, new Queue().read([a, a], 3, 0).ahead]).toEqual([['b'], []]);
+    expect([new Queue(4).read([b, b], 4, 0).ahead, new Queue(3).read([a, a], 3, 0).ahead]).toEqual([
+      ['b'],
+      [],
+    ]);
   });
 
   it('moves with the progress of the hosts ahead, and drops a claim that is not renewed', () => {
-    const queue = new Queue();
+    const queue = new Queue(10);
     const read = (change: Partial<Claim>, now: number) => queue.read([claim('n2', 9, change)], 10, now);
     expect(read({}, 0).hasMoved).toBe(true);
     expect(read({ modifyIndex: 20 }, 20_000)).toMatchObject({ hasMoved: false, ahead: ['n2'] });
@@ -160,17 +163,27 @@ describe('a hold', () => {
 
   it('reports progress in every stage but the command, and keeps a failure unchanged', () => {
     const hold = new Hold(['web']);
-    const after = (change: Partial<Hold['claim']>, isInCommand = false) => {
-      Object.assign(hold.claim, change);
-      hold.isInCommand = isInCommand;
+    const after = (step: () => void) => {
+      step();
       hold.beat();
       return [hold.claim.beat, hold.claim.moves];
     };
-    expect([after({}), after({ phase: 'turn' }), after({}, true), after({ phase: 'failed' })]).toEqual([
+    const stay = () => undefined;
+    const steps = [
+      stay,
+      () => hold.enter('withdrawal'),
+      stay,
+      () => hold.enter('command'),
+      stay,
+      () => hold.fail(),
+    ];
+    expect(steps.map(after)).toEqual([
       [1, 0],
       [2, 1],
-      [3, 1],
-      [3, 1],
+      [3, 2],
+      [4, 3],
+      [5, 3],
+      [5, 3],
     ]);
   });
 
@@ -298,17 +311,6 @@ describe('a release', () => {
     expect(pending({ surveys })[0]?.text).toMatch(/404 Not Found$/);
   });
 
-  it('fails if a named service is absent, and the command has replaced one that was not named', () => {
-    const cart = (startedAt: string) => defined(web({ startedAt, labels: { SERVICE_NAME: 'cart' } }, 'cart'));
-    const judged = (startedAt: string, ...more: Survey[]) =>
-      mistakenName([OLD, ...cart('before')], {
-        surveys: [survey(fresh, 'passing'), ...more],
-        instances: [...fresh, ...cart(startedAt)],
-      });
-    expect(judged('after', api)).toContain('no instance of api, but the command has replaced cart');
-    expect([judged('before', api), judged('after')]).toEqual([undefined, undefined]);
-  });
-
   it('fails at once for a replica that has crashed, unless Docker restarts it', () => {
     const replica = web({}, 'second');
     const text = expect.stringContaining('second exited with code 3');
@@ -341,7 +343,7 @@ describe('the lease', () => {
 
   it('ends with the connection, also during the command', async () => {
     const { caller, input } = connected();
-    const running = caller.run();
+    const running = caller.run(() => undefined);
     input.end();
     await expect(running).rejects.toThrow();
   });
@@ -370,7 +372,7 @@ describe('the claims that release 0db2500a5 registered', () => {
       { node: 'node1', phase, ticket: 73, moves: '0' },
       { node: 'node2', phase: 'waiting', ticket: 77, moves: '1' },
     ]);
-    expect(new Queue().read(claims, 78, 0)).toMatchObject(queue);
+    expect(new Queue(78).read(claims, 78, 0)).toMatchObject(queue);
 
     const id = claimId('dde59bbda026d654', 0);
     const state = { phase, ticket: 73, beat: phase === 'turn' ? 1 : 3, moves: 0 };

@@ -2,6 +2,7 @@
 import { groupBy } from '../../group-by.js';
 import { complete, gapOf, partial, type Reading, visibleIn } from '../../reading.js';
 import { asAgent, asNode, because, firstOf, type Message, msg, offering, suggest } from '../../text/index.js';
+import { howToEndTurn, whoHoldsTurn } from '../../values/turn-words.js';
 import { responseHint } from '../check-response.js';
 import { type Evidence, isPending, PENDING } from '../evidence.js';
 import { SERF } from '../lookup.js';
@@ -10,7 +11,7 @@ import { isMaintenanceCheck, maintenanceOf } from '../maintenance.js';
 import { isAccepted } from '../names/index.js';
 import type { ObservedCheck } from '../observations.js';
 import { problem } from '../problems.js';
-import { redeploysIn } from '../redeploys.js';
+import { redeploysIn, stalledTurnsIn } from '../redeploys.js';
 import { checksOf, instancesOf } from '../sight.js';
 import type { UnsyncedCheck } from '../survey.js';
 import type { LiveProblem } from '../types.js';
@@ -99,6 +100,14 @@ export const SERVICE_RULES = [
           phase === 'turn'
             ? msg`${asNode(node)} is redeploying ${service}`
             : msg`${asNode(node)} is waiting for its turn to redeploy ${service}`,
+        ),
+      ),
+      ...stalledTurnsIn(seen).map((turn) =>
+        problem(
+          'redeploy-stalled',
+          { ...place, node: turn.node, service: turn.service },
+          whoHoldsTurn<Message>(msg, turn),
+          howToEndTurn<Message>(msg, turn),
         ),
       ),
       ...live.nodes.map(

@@ -12,7 +12,7 @@ Takes this host's instances of the services out of DNS, waits, runs the command,
 when the services pass their health checks here again. Hosts that start together take turns.
 
   --wait SECONDS     time for cached DNS answers and running requests (default 10)
-  --timeout SECONDS  time for the new instances to pass (default 120)
+  --timeout SECONDS  time for the new instances to pass, or for a command ahead (default 120)
   --last             also run the command if no other host has a healthy instance
   --help             show this text
 
@@ -28,14 +28,28 @@ tell() { echo "$*" >&"$raftyard_to"; }
 
 # Renews the lease every second. Its input ends when this program does, also after SIGKILL.
 renew() {
+  trap '' TERM
   while read -r -t 1 || (($? > 128)); do tell renew || return; done
 }
 
 # Docker's own message says whether the container is missing or stopped, or the user may not use Docker.
 relay() {
+  trap : TERM
   docker exec -i "$raftyard_container" "${raftyard_relay[@]}" "${raftyard_request[@]}"
   echo lost
   while read -r; do :; done
+}
+
+# The turn must last as long as the command, so SIGTERM does not end this program meanwhile. Unlike an ignored signal, a trapped one
+# is not inherited by the command. A registrar that wants the command's process ID says so after "run".
+run_command() {
+  trap : TERM
+  (
+    [ -z "$raftyard_text" ] || tell started "$BASHPID"
+    exec -- "$@" {raftyard_from}<&- {raftyard_to}>&- {raftyard_alive}>&-
+  )
+  tell ended $?
+  trap - TERM
 }
 
 raftyard_request=() raftyard_services='' raftyard_ran=''
@@ -63,11 +77,10 @@ while read -r -u "$raftyard_from" raftyard_word raftyard_text; do
   case $raftyard_word in
     say) printf 'redeploy: %s\n' "$raftyard_text" ;;
     warn) warn "$raftyard_text" ;;
-    ready) tell ready ;;
+    ready) tell ready $$ "${HOSTNAME-}" ;;
     run)
       raftyard_ran=yes
-      (exec -- "$@" {raftyard_from}<&- {raftyard_to}>&- {raftyard_alive}>&-)
-      tell ended $?
+      run_command "$@"
       ;;
     exit) exit "$raftyard_text" ;;
     lost) break ;;

@@ -2,22 +2,12 @@
 import { groupBy } from '../../../group-by.js';
 import { type Message, msg } from '../../../text/index.js';
 import { DISABLED, DOCKER_SUFFIX, isTraefik, normalized, objectOf, pairOf, referredKind } from './traefik.js';
+import { type Option, optionsOf, settingsOf } from './traefik-objects.js';
 import { isTraefikOption } from './traefik-options.js';
 import type { ServiceDefinition } from './types.js';
 
 /** Service names, each with the tags of one or all of its instances. */
 export type TaggedServices = readonly (readonly [name: string, tags: readonly string[]])[];
-
-interface Option {
-  /** The Consul service that has the tag. */
-  readonly service: string;
-  /** Such as `http.routers.web`. */
-  readonly object: string;
-  /** The rest of the key in lower case, such as `rule`. */
-  readonly path: string;
-  readonly key: string;
-  readonly value: string;
-}
 
 /** What the services of a datacenter define for Traefik. */
 export interface TraefikCatalog {
@@ -27,14 +17,6 @@ export interface TraefikCatalog {
   /** False if only the services of one host are known. */
   readonly isComplete: boolean;
 }
-
-const optionsOf = (service: string, tags: readonly string[]): Option[] =>
-  tags.flatMap((tag) => {
-    const [object, [key, value]] = [objectOf(tag), pairOf(tag)];
-    return object === undefined
-      ? []
-      : { service, object, path: key.split('.').slice(4).join('.').toLowerCase(), key, value };
-  });
 
 export function traefikCatalog(services: TaggedServices, isComplete: boolean): TraefikCatalog {
   const enabled = services.filter(([, tags]) => !tags.some((tag) => DISABLED.test(tag)));
@@ -130,25 +112,15 @@ function referenceRemarks(
   });
 }
 
-/** Returns a service that defines the same object differently. Instances may differ only in their server. */
+/** Returns a service that defines the same object differently. */
 function rivalOf(
   own: readonly [Option, ...Option[]],
   isLinked: boolean,
   { options }: TraefikCatalog,
 ): string | undefined {
   const [{ object, service }] = own;
-  const settings = (list: readonly Option[]): string =>
-    [
-      ...new Set(
-        list
-          .filter(({ path }) => !path.startsWith('loadbalancer.server.'))
-          .map(({ path, value }) => `${path}=${value}`),
-      ),
-    ]
-      .sort()
-      .join('\n');
   return [...groupBy(options.get(object) ?? [], (option) => option.service)].find(
-    ([name, theirs]) => settings(theirs) !== settings(own) || (name !== service && !isLinked),
+    ([name, theirs]) => settingsOf(theirs) !== settingsOf(own) || (name !== service && !isLinked),
   )?.[0];
 }
 

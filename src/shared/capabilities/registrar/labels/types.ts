@@ -18,6 +18,8 @@ export interface InspectedContainer {
   /** With a leading slash. */
   readonly Name: string;
   readonly Created?: string;
+  /** The image's ID. */
+  readonly Image?: string;
   /** Not from the engine's response: see `withSwarmMode`. */
   readonly swarmMode?: SwarmMode;
   readonly State?: {

@@ -1,0 +1,77 @@
+/** Lets the command run, verifies what it has left, and tells the user what has changed. */
+import { StartedContainers } from './exits.js';
+import type { Run } from './host.js';
+import type { Instance } from './instances.js';
+import { Failure, type Reading } from './reader.js';
+import { imageLines, mistakenName, type Outcome, warningsAbout } from './summary.js';
+import { isHidden, namesIn } from './survey.js';
+import { verify } from './verify.js';
+import type { Withdrawal } from './withdraw.js';
+
+/** @throws Failure if the command fails */
+async function runCommand({ host, caller, hold }: Run, withdrawal: Withdrawal): Promise<void> {
+  const ended = new AbortController();
+  hold.enter('command');
+  host.wake();
+  void withdrawal.watchOthers(ended.signal);
+  const code = await caller
+    .run((pid) => {
+      hold.commandStarted(pid);
+      host.wake();
+    })
+    .finally(() => ended.abort());
+  hold.enter('checks');
+  hold.withdrawn = [];
+  host.wake();
+  if (code !== '0') throw new Failure(`The command exited with code ${code}.`);
+}
+
+function outcomeOf(run: Run, before: Reading, after: Reading, started: StartedContainers): Outcome {
+  const isBystander = ({ service, container }: Instance): boolean => {
+    const hasOwnRedeploy = [...run.neighbors].some((hold) => hold.covers(service.Name));
+    return !run.hold.covers(service.Name) && (hasOwnRedeploy || started.hasExitedByItself(container.id));
+  };
+  return {
+    before: before.instances.filter((instance) => !isBystander(instance)),
+    after: after.instances,
+    surveys: after.surveys,
+  };
+}
+
+function tellChanges({ caller }: Run, outcome: Outcome): void {
+  for (const line of imageLines(outcome)) caller.say(line);
+  for (const warning of warningsAbout(outcome)) caller.warn(warning);
+}
+
+function tellPassed({ host, caller }: Run, { surveys }: Outcome): void {
+  const present = surveys.filter(({ instances }) => instances.length > 0);
+  for (const survey of surveys)
+    if (!present.includes(survey)) caller.warn(`This host has no instance of ${survey.name}.`);
+    else if (isHidden(survey)) caller.warn(`ACLs hide ${survey.name} from DNS.`);
+  caller.say(`${namesIn(present)} passes on ${host.settings().node}.`);
+}
+
+/**
+ * @param before the reading at the start of the turn
+ * @throws Failure
+ */
+export async function replace(run: Run, before: Reading, withdrawal: Withdrawal): Promise<void> {
+  const { host, reader } = run;
+  const started = new StartedContainers(host.engine);
+  host.listeners.add(started.onEvent);
+  try {
+    await runCommand(run, withdrawal);
+    const outcome = outcomeOf(run, before, await verify(run, before, started), started);
+    const mistake = mistakenName(outcome);
+    if (mistake !== undefined) throw new Failure(mistake);
+    tellPassed(run, outcome);
+    tellChanges(run, outcome);
+  } catch (error) {
+    // After a failure, the old image is what the user goes back to.
+    const after = error instanceof Failure ? await reader.read().catch(() => undefined) : undefined;
+    if (after !== undefined) tellChanges(run, outcomeOf(run, before, after, started));
+    throw error;
+  } finally {
+    host.listeners.delete(started.onEvent);
+  }
+}

@@ -1,0 +1,71 @@
+/** Waits until the instances that a command has left pass. */
+import type { StartedContainers } from './exits.js';
+import type { Run } from './host.js';
+import type { Instance } from './instances.js';
+import { Failure, type Reading } from './reader.js';
+import { pendingIn } from './release.js';
+import { seconds } from './request.js';
+
+const uncheckedIn = ({ surveys }: Reading): Instance[] =>
+  surveys.flatMap(({ instances }) => instances.filter(({ service }) => service.Checks.length === 0));
+
+/** Returns whether the registrar is still inspecting a container that matters to the release. */
+function isChanging({ surveys, view }: Reading, started: StartedContainers): boolean {
+  const named = surveys.flatMap(({ instances }) => instances.map(({ container }) => container.id));
+  return [...view.unsettled].some((id) => started.has(id) || named.includes(id));
+}
+
+/** An instance without a check passes by staying up for the time of `--wait`. */
+class Probation {
+  readonly #upSince = new Map<string, number>();
+
+  constructor(private readonly run: Run) {}
+
+  /** Returns those of the instances that have not been up for long enough. */
+  unproven(unchecked: readonly Instance[]): Instance[] {
+    const { caller, request } = this.run;
+    const now = performance.now();
+    for (const { key, container, service } of unchecked) {
+      if (this.#upSince.has(key)) continue;
+      this.#upSince.set(key, now);
+      caller.warn(
+        `${service.Name} in the container ${container.name} has no health check. Waiting ${seconds(request.waitMs)} to see that it stays up.`,
+      );
+    }
+    return unchecked.filter(({ key }) => now - (this.#upSince.get(key) ?? now) < request.waitMs);
+  }
+}
+
+/**
+ * Returns the reading in which the instances pass.
+ * @param before the reading at the start of the turn
+ * @throws Failure
+ */
+export async function verify(run: Run, before: Reading, started: StartedContainers): Promise<Reading> {
+  const { host, caller, request, reader } = run;
+  const expected = before.surveys.flatMap(({ name, instances }) => (instances.length > 0 ? name : []));
+  const deadline = performance.now() + request.timeoutMs;
+  const probation = new Probation(run);
+  caller.say(`Waiting up to ${seconds(request.timeoutMs)} for ${request.services.join(', ')} to pass.`);
+  return await reader.until(caller.signal, request.timeoutMs, (current) => {
+    const { surveys, view } = current;
+    const pending = pendingIn({ surveys, expected, ended: started.ended, view, options: host.settings() });
+    const unchecked = uncheckedIn(current);
+    const unproven = probation.unproven(unchecked);
+    const hasPassed = pending.length === 0 && unproven.length === 0 && !isChanging(current, started);
+    if (hasPassed) return current;
+
+    const reasons = pending.map(({ text }) => text);
+    const cannotPass = pending.some(({ isFinal }) => isFinal);
+    if (cannotPass) throw new Failure(...reasons);
+
+    const probationMs = unchecked.length > 0 ? request.waitMs : 0;
+    const hasTimeLeft = performance.now() < deadline + probationMs;
+    if (hasTimeLeft) return undefined;
+    throw new Failure(
+      ...reasons,
+      ...unproven.map(({ container }) => `The container ${container.name} does not stay up.`),
+      `The timeout of ${seconds(request.timeoutMs)} has ended.`,
+    );
+  });
+}
