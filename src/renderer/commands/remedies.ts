@@ -13,12 +13,13 @@ import { machineOf } from '../stores/machines.js';
 import { drawnDraft } from '../stores/members.js';
 import { useRun } from '../stores/run.js';
 import { type Selected, useUi } from '../stores/ui.js';
+import { showContainers } from './containers.js';
 import { diagnose } from './doctor.js';
 import { type HintButton, hintButton } from './hint-actions.js';
 import { addMutes, removeMutes } from './mute.js';
 import { operateNode, setMaintenance } from './nodes.js';
 import { attempt, notify, notifyError } from './notify.js';
-import { backUp, checkHosts, openService, openServicesTab, showContainerLog, showLog } from './pages.js';
+import { backUp, checkHosts, openService, showContainerLog, showLog } from './pages.js';
 import { KEEP_PRIVATE, keepPrivate } from './private-ports.js';
 import { startContainer } from './start-container.js';
 import { watch } from './watch.js';
@@ -167,7 +168,7 @@ export function buttonOf(remedy: Remedy): HintButton | null {
         run: () => (remedy.page === 'logs' ? showLog() : useUi.getState().show(remedy.page)),
       };
     case 'containers':
-      return { label: msg`Show containers`, run: () => openServicesTab('containers') };
+      return { label: msg`Show containers`, run: showContainers };
     case 'back-up':
       return { label: msg`Back up…`, run: backUp };
     case 'check-hosts':

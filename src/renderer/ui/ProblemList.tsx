@@ -33,12 +33,23 @@ const KINDS = {
   pending: { Icon: PencilLine, label: msg`Pending change` },
 };
 const MAX_DETAILS = 50;
+/** The style sheet hides the other rows of a folded list. */
+export const FOLDED_LINES = 3;
 
-/** Lists the problems of the open document and its cluster, each with its remedy. Renders nothing if there are none. @param urgent enlarges the first one */
-export function ProblemList({ urgent = false }: { readonly urgent?: boolean }) {
+interface ProblemListProps {
+  /** Enlarges the first problem. */
+  readonly urgent?: boolean;
+  /** Shows only the first problems, each on one line, above the table of containers. */
+  readonly isFolded?: boolean;
+}
+
+/** Lists the problems of the open document and its cluster, each with its remedy. Renders nothing if there are none. */
+export function ProblemList({ urgent = false, isFolded = false }: ProblemListProps) {
   const { problems, pending, failedChecks, findings } = useProblems();
   if (problems.length + pending.length + failedChecks.length + findings.length === 0) return null;
   const unseen = remedyFilter();
+  // The containers are already in view.
+  if (isFolded) unseen([{ kind: 'containers' }]);
   const diagnoses = (isUrgent: boolean): ProblemRow[] =>
     problems
       .filter(({ severity, serviceDown = false }) => (severity === 'error' || serviceDown) === isUrgent)
@@ -49,7 +60,7 @@ export function ProblemList({ urgent = false }: { readonly urgent?: boolean }) {
     </Paged>
   );
   return (
-    <ul className={styles.list} data-urgent={urgent} data-testid="problems">
+    <ul className={styles.list} data-urgent={urgent} data-folded={isFolded} data-testid="problems">
       {live(true)}
       {failedChecks.map((checks) => (
         <CheckRow

@@ -9,8 +9,10 @@ import { documentText, name, path, task } from './fields.js';
 const container = { host: name, id: z.string().regex(/^[\da-f]{64}$/), name };
 
 export const registrarChannels = {
-  /** Returns every container of every host with its services, or the reason it has none. */
-  'containers:list': ask(z.strictObject({ task, text: documentText })).answers<ClusterContainers>(),
+  /** Returns every container of every host, or of one node's, with its services or the reason it has none. */
+  'containers:list': ask(
+    z.strictObject({ task, text: documentText, node: name.optional() }),
+  ).answers<ClusterContainers>(),
   /** The same for some hosts of the watched cluster, without `resolves`. It never logs in to a host. */
   'live:containers': ask(z.strictObject({ hosts: z.array(name).max(10_000) })).answers<ClusterContainers>(),
   /** Starts a crashed container of the watched cluster, unless another instance runs whose key is not in `confirmed`. */

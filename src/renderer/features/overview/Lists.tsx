@@ -4,6 +4,7 @@ import { Crown } from 'lucide-react';
 import type { Outline } from '../../../shared/live/outline.js';
 import { msg, nameList } from '../../../shared/text/index.js';
 import { showPlan } from '../../commands/commands.js';
+import { showContainers } from '../../commands/containers.js';
 import { addService, openService, openServicesTab } from '../../commands/pages.js';
 import { showPlace } from '../../commands/remedies.js';
 import { useSay, useTime } from '../../i18n/index.js';
@@ -109,24 +110,16 @@ export function Nodes({ state, current }: ListProps) {
   );
 }
 
-export function Services({
-  state: { services, serviceCount, datacenters, nodes, health },
-  current,
-}: ListProps) {
+/** Says why the services may be incomplete or out of date, or how to add the first one. */
+export function ServiceNotes({ state: { services, serviceCount, nodes, health }, current }: ListProps) {
   const say = useSay();
-  // Without a leader, the catalog keeps the last results, even those of stopped agents.
   const leaderless = useLeaderless();
   const managed = useCan('apply');
   // An agent that leaves takes its services out of the catalog.
   const away = nodes.filter(({ state }) => state === 'left' || state === 'stopped').map(({ name }) => name);
   const limited = useUnavailable('services') !== undefined;
   return (
-    <Card
-      title={say(msg`Services`)}
-      count={serviceCount ?? 0}
-      testId="overview-services"
-      actions={managed && <Action label={msg`Add service…`} run={addService} />}
-    >
+    <>
       {limited && (
         <p className={styles.none}>{say(msg`Only the services that the token can read are listed.`)}</p>
       )}
@@ -146,6 +139,31 @@ export function Services({
           {say(msg`Health may be out of date: there is no leader in ${nameList(leaderless)}.`)}
         </p>
       )}
+    </>
+  );
+}
+
+/** Lists the services where the table does not: on a cluster without registrars, and as they were last seen. */
+export function Services({ state, current }: ListProps) {
+  const say = useSay();
+  const { services, serviceCount, datacenters } = state;
+  // Without a leader, the catalog keeps the last results, even those of stopped agents.
+  const leaderless = useLeaderless();
+  const managed = useCan('apply');
+  const canListContainers = useCan('containers') && current;
+  return (
+    <Card
+      title={say(msg`Services`)}
+      count={serviceCount ?? 0}
+      testId="overview-services"
+      actions={
+        <>
+          {canListContainers && <Action variant="subtle" label={msg`Show containers`} run={showContainers} />}
+          {managed && <Action label={msg`Add service…`} run={addService} />}
+        </>
+      }
+    >
+      <ServiceNotes state={state} current={current} />
       <ul className={styles.rows}>
         {services.map(({ name, datacenter, checksUnread, address, ...tally }) => (
           <li key={`${datacenter}/${name}`}>

@@ -1,4 +1,5 @@
 import { CircleAlert, CircleCheck, CircleDashed, History, TriangleAlert } from 'lucide-react';
+import { useState } from 'react';
 import type { Outline } from '../../../shared/live/outline.js';
 import { isLackOfSnapshots } from '../../../shared/live/rules/backups.js';
 import { dateTimeText, msg, plural, serversIn } from '../../../shared/text/index.js';
@@ -8,12 +9,15 @@ import { useCan, useOffers, useOtherCluster } from '../../stores/connection.js';
 import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { useProblems } from '../../stores/problems.js';
+import { useServiceTable } from '../../stores/service-table.js';
 import { useVisit } from '../../stores/visit.js';
+import { ActionButton } from '../../ui/buttons.js';
 import { DiagnoseButton } from '../../ui/DiagnoseButton.js';
 import { type Health, useHealth } from '../../ui/health.js';
 import { useLastKnown } from '../../ui/last-known.js';
-import { NotChecked, ProblemList } from '../../ui/ProblemList.js';
+import { FOLDED_LINES, NotChecked, ProblemList } from '../../ui/ProblemList.js';
 import { Connect, NotWatching } from '../../ui/parts.js';
+import { useAppliedTopology } from './applied.js';
 import { Card } from './Card.js';
 import { Events, Nodes, Services } from './Lists.js';
 import { offeredBy } from './offered.js';
@@ -21,6 +25,8 @@ import styles from './overview.module.css';
 import { Adoption, Limits } from './Reach.js';
 import { Replacement, useReplacing } from './Replacement.js';
 import { Tiles } from './Tiles.js';
+import { ServiceTable } from './table/index.js';
+import { TablePanel } from './table/Panel.js';
 import { useTopics } from './topics.js';
 
 /** Shows the state of a running cluster, what needs attention, and the actions of daily work. */
@@ -53,31 +59,42 @@ function Running({ state, current }: { readonly state: Outline; readonly current
   const covered = problems.some(({ code }) => code === 'no-backups') ? lacking : undefined;
   const replacing = useReplacing(problems) && managed && current;
   const urgent = current && problems.some(({ severity }) => severity === 'error');
+  const { isAsked, choice } = useServiceTable();
+  const registers = useAppliedTopology()?.registerContainers !== undefined;
+  const hasTable = useCan('containers') && current && (registers || isAsked);
+  const tableState = useLive(({ liveState }) => (hasTable ? liveState : null));
   return (
-    <div className={styles.page} data-testid="overview" data-current={current}>
-      <div className={`${styles.column} ${styles.running}`}>
-        <Headline state={state} unfinished={replacing} />
-        <div className={styles.stack}>
-          {replacing && <Replacement />}
-          <Problems urgent={urgent && !replacing} />
-          {current && <NotChecked except={(gap) => lacking !== undefined && isLackOfSnapshots(gap)} />}
-          <Adoption />
-          <div className={styles.pair}>
-            <Services state={state} current={current && state.health !== 'no-response'} />
-            <Nodes state={state} current={current} />
+    <>
+      <div className={styles.page} data-testid="overview" data-current={current}>
+        <div className={`${styles.column} ${styles.running}`}>
+          <Headline state={state} unfinished={replacing} />
+          <div className={styles.stack}>
+            {replacing && <Replacement />}
+            <Problems urgent={urgent && !replacing} folds={hasTable} />
+            {current && <NotChecked except={(gap) => lacking !== undefined && isLackOfSnapshots(gap)} />}
+            <Adoption />
+            <div className={hasTable ? styles.stack : styles.pair}>
+              {tableState === null ? (
+                <Services state={state} current={current && state.health !== 'no-response'} />
+              ) : (
+                <ServiceTable state={state} liveState={tableState} />
+              )}
+              <Nodes state={state} current={current} />
+            </div>
+            <Limits />
           </div>
-          <Limits />
-        </div>
-        <div className={styles.stack}>
-          <Tiles
-            topics={topics.filter((topic) => topic !== covered)}
-            offered={offered}
-            quiet={urgent || !current}
-          />
-          <Events current={current} />
+          <div className={styles.stack}>
+            <Tiles
+              topics={topics.filter((topic) => topic !== covered)}
+              offered={offered}
+              quiet={urgent || !current}
+            />
+            <Events current={current} />
+          </div>
         </div>
       </div>
-    </div>
+      {tableState !== null && choice !== null && <TablePanel choice={choice} liveState={tableState} />}
+    </>
   );
 }
 
@@ -134,14 +151,40 @@ function Diagnose({ urgent = false }: { readonly urgent?: boolean }) {
   return <DiagnoseButton urgent={urgent} disabled={!valid} onClick={diagnose} />;
 }
 
-function Problems({ urgent = false }: { readonly urgent?: boolean }) {
+/** @param folds keeps the problems to a few lines until the user asks for all, so that the table stays in view */
+function Problems({
+  urgent = false,
+  folds = false,
+}: {
+  readonly urgent?: boolean;
+  readonly folds?: boolean;
+}) {
   const say = useSay();
-  const { count, problems, pending } = useProblems();
+  const [isExpanded, setExpanded] = useState(false);
+  const { count, problems, pending, failedChecks, findings } = useProblems();
   if (count + problems.length + pending.length === 0) return null;
+  const lines = problems.length + failedChecks.length + findings.length + Math.min(pending.length, 1);
+  const hidden = lines - FOLDED_LINES;
+  const expand = hidden > 0 ? msg`Show ${hidden} more` : msg`Expand`;
   return (
-    <Card title={say(count > 0 ? msg`Problems` : msg`Notes`)} count={count}>
+    <Card
+      title={say(count > 0 ? msg`Problems` : msg`Notes`)}
+      count={count}
+      actions={
+        folds && (
+          <ActionButton
+            variant="subtle"
+            size="compact-sm"
+            label={isExpanded ? msg`Collapse` : expand}
+            aria-expanded={isExpanded}
+            onClick={() => setExpanded(!isExpanded)}
+            data-testid="expand-problems"
+          />
+        )
+      }
+    >
       <div className={styles.problems}>
-        <ProblemList urgent={urgent} />
+        <ProblemList urgent={urgent && !folds} isFolded={folds && !isExpanded} />
       </div>
     </Card>
   );

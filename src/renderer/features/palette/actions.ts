@@ -11,6 +11,7 @@ import {
   importCluster,
   importOverSsh,
 } from '../../commands/connection.js';
+import { showContainers } from '../../commands/containers.js';
 import { lacksDiscovery, SET_UP_DISCOVERY, setUpDiscovery } from '../../commands/discovery.js';
 import { diagnose } from '../../commands/doctor.js';
 import {
@@ -270,12 +271,9 @@ export function clusterActions(): readonly Entry[] {
     action(msg`Show cluster secrets`, showKeys, msg`secrets certificates expiry gossip{#synonyms}`, {
       unavailable: whyNot('apply'),
     }),
-    action(
-      msg`Show containers`,
-      () => openServicesTab('containers'),
-      msg`registrar unregistered stale instances{#synonyms}`,
-      { unavailable: whyNot('containers') },
-    ),
+    action(msg`Show containers`, showContainers, msg`registrar unregistered stale instances{#synonyms}`, {
+      unavailable: whyNot('containers'),
+    }),
     action(msg`Show health checks`, () => openServicesTab('nodes'), msg`failing critical{#synonyms}`),
     action(msg`Show problems`, drawer('problems'), msg`errors warnings{#synonyms}`),
     action(msg`Show events`, drawer('events'), msg`timeline activity{#synonyms}`),

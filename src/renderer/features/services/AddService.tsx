@@ -9,7 +9,6 @@ import { useLive } from '../../stores/live.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { Labels } from '../../ui/container/ContainerLabels.js';
 import { FormDialog } from '../../ui/dialogs.js';
-import styles from './containers.module.css';
 import { ServiceDialog } from './ServiceDialog.js';
 
 /** Shows the labels of a new service if containers register themselves; otherwise, or on request, the form that adds one to the document. */
@@ -25,7 +24,7 @@ export function AddService({ topology, onClose }: { readonly topology: Topology;
   const isValid = isResolvableLabel(name);
   return (
     <FormDialog title={msg`Add a service`} onClose={onClose}>
-      <div className={styles.labels}>
+      <div>
         <p>{say(msg`Start a container with these labels and a published port, and it registers itself.`)}</p>
         <TextInput
           data-autofocus

@@ -18,7 +18,6 @@ import { NoLeader, useLeaderless } from '../../ui/NoLeader.js';
 import { PageBar } from '../../ui/PageBar.js';
 import { ErrorNote, NotWatching, Stale } from '../../ui/parts.js';
 import { AddService } from './AddService.js';
-import { Containers } from './Containers.js';
 import { RemoveServiceDialog, Unlisted, useDefinitions } from './Definitions.js';
 import { LookupPanel } from './Lookup.js';
 import { useChosenOrigin } from './LookupOrigin.js';
@@ -28,21 +27,17 @@ import { ServiceTable } from './ServiceTable.js';
 
 const TABS = [
   ['services', msg`Catalog`],
-  ['containers', msg`Containers`],
   ['look-up', msg`Look up`],
 ] as const;
 
-/** Shows the services with their checks, the containers behind them, and name lookups. */
+/** Shows the services with their checks, and name lookups. */
 export function ServicesView() {
   const say = useSay();
   const live = useLive((state) => (clusterPresence(state) === 'absent' ? null : state.liveState));
   // The table follows a new state in short steps, between which the page takes input.
   const shown = useDeferredValue(live);
   const topology = useDocument((state) => state.model.topology);
-  const hasContainers = useCan('containers');
-  const registers = useDocument(({ valid }) => valid?.topology.registerContainers !== undefined);
-  const wanted = usePages(({ servicesTab }) => servicesTab) ?? (registers ? 'containers' : 'services');
-  const tab = wanted === 'containers' && !hasContainers ? 'services' : wanted;
+  const tab = usePages(({ servicesTab }) => servicesTab) ?? 'services';
   const managed = useCan('apply');
   const hasOrigin = useChosenOrigin() !== null;
   const leaderless = useLeaderless();
@@ -54,7 +49,7 @@ export function ServicesView() {
         title={msg`Services`}
         actions={
           <>
-            {live !== null && tab !== 'containers' && !(tab === 'look-up' && hasOrigin) && (
+            {live !== null && !(tab === 'look-up' && hasOrigin) && (
               <DatacenterBar liveState={live} all={tab !== 'look-up'} asks={tab === 'look-up'} />
             )}
             {managed && (
@@ -74,7 +69,7 @@ export function ServicesView() {
             aria-label={say(msg`View`)}
             value={tab === 'nodes' ? 'services' : tab}
             onChange={(value) => usePages.setState({ servicesTab: value as typeof tab })}
-            data={TABS.filter(([value]) => value !== 'containers' || hasContainers).map(([value, label]) => ({
+            data={TABS.map(([value, label]) => ({
               value,
               label: say(label),
             }))}
@@ -84,11 +79,9 @@ export function ServicesView() {
       {leaderless.length > 0 && (
         <NoLeader text={msg`Health may be out of date: there is no leader in ${nameList(leaderless)}.`} />
       )}
-      {(live === null || tab === 'services' || tab === 'containers') && <Unlisted live={live} />}
+      {(live === null || tab === 'services') && <Unlisted live={live} />}
       {live === null ? (
         <NotWatching />
-      ) : tab === 'containers' ? (
-        <Containers liveState={live} />
       ) : tab === 'look-up' ? (
         <LookupPanel liveState={live} />
       ) : (

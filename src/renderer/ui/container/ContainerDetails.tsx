@@ -1,4 +1,4 @@
-/** What the Containers tab and the inspector say about one container. */
+/** What the Overview's panel and the inspector say about one container. */
 import { TriangleAlert } from 'lucide-react';
 import { Fragment } from 'react';
 import {
@@ -150,12 +150,16 @@ export function ContainerDetails({
 
 /** Shows Logs, and for a crashed container also Start. */
 export function ContainerButtons({ container, host }: Pick<ContainerProps, 'container' | 'host'>) {
-  const say = useSay();
   const { id, name, state, crash } = container;
   if (crash !== undefined) {
     const restarting = state === 'running' || state === 'restarting';
     return <CrashButtons host={host} container={{ id, name, ...(restarting && { restarting }) }} />;
   }
+  return <LogsButton host={host} name={name} />;
+}
+
+export function LogsButton({ host, name }: { readonly host: string; readonly name: string }) {
+  const say = useSay();
   return (
     <ActionButton
       label={msg`Logs`}

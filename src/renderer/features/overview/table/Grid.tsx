@@ -1,0 +1,198 @@
+import { defaultRangeExtractor, useVirtualizer } from '@tanstack/react-virtual';
+import { type KeyboardEvent, memo, type SyntheticEvent, useEffect, useRef, useState } from 'react';
+import type { TableColumn } from '../../../../shared/capabilities/registrar/live/table-columns.js';
+import type { TableRow } from '../../../../shared/capabilities/registrar/live/table-rows.js';
+import { msg } from '../../../../shared/text/index.js';
+import { useSay } from '../../../i18n/index.js';
+import { type Choice, useServiceTable } from '../../../stores/service-table.js';
+import { ReachMenu } from '../../../ui/container/Reach.js';
+import { CellText, ColumnTitle, RowTitle } from './Cells.js';
+import styles from './table.module.css';
+
+const ROW_HEIGHT = 28;
+const HEAD_HEIGHT = 42;
+const PAGE_ROWS = 10;
+/** The name, and who can connect. */
+const LEADING_COLUMNS = 2;
+const HEAD = -1;
+/** More columns than this need the whole width of the page. */
+const NARROW_COLUMNS = 4;
+
+/** Returns the attributes of a cell that opens the panel. */
+const opening = (own: Choice, chosen: Choice | null) => ({
+  'aria-selected': chosen !== null && chosen.row === own.row && chosen.column === own.column,
+  onClick: () => useServiceTable.setState({ choice: own }),
+});
+
+/** Returns the attributes that make a cell a stop of the arrow keys. Only the cursor is a stop of Tab. */
+const stop = (x: number, cursor: number | undefined) => ({ 'data-x': x, tabIndex: x === cursor ? 0 : -1 });
+
+/** Renders only the rows in view. It is one tab stop: the arrow keys move among its cells, and Enter or Space chooses one. */
+export function Grid({
+  columns,
+  rows,
+}: {
+  readonly columns: readonly TableColumn[];
+  readonly rows: readonly TableRow[];
+}) {
+  const say = useSay();
+  const table = useRef<HTMLTableElement>(null);
+  const { choice, wantsFocus } = useServiceTable();
+  // The cursor follows its row when a failure changes the order. Without a row, it is in the head.
+  const [cursor, setCursor] = useState<{ readonly row?: string | undefined; readonly x: number }>({
+    row: choice?.row,
+    x: 0,
+  });
+  const lastX = columns.length + LEADING_COLUMNS - 1;
+  const x = Math.min(cursor.x, lastX);
+  const y = rows.findIndex(({ key }) => key === cursor.row);
+  const virtual = useVirtualizer({
+    count: rows.length,
+    getScrollElement: () => table.current,
+    estimateSize: () => ROW_HEIGHT,
+    initialRect: { width: innerWidth, height: innerHeight },
+    overscan: 6,
+    scrollMargin: HEAD_HEIGHT,
+    // The cursor's row must stay, or the table would lose its focus and its tab stop.
+    rangeExtractor: (range) =>
+      [...new Set([...defaultRangeExtractor(range), y])]
+        .filter((index) => index !== HEAD)
+        .sort((a, b) => a - b),
+  });
+
+  useEffect(() => {
+    if (!wantsFocus) return;
+    table.current?.querySelector<HTMLElement>('[tabindex="0"]')?.focus();
+    useServiceTable.setState({ wantsFocus: false });
+  }, [wantsFocus]);
+
+  const followFocus = ({ target }: SyntheticEvent): void => {
+    const cell = target instanceof Element ? target.closest<HTMLElement>('[data-x]') : null;
+    if (cell !== null) setCursor({ row: cell.parentElement?.dataset['row'], x: Number(cell.dataset['x']) });
+  };
+  const onKeyDown = (event: KeyboardEvent): void => {
+    const { target, key, ctrlKey, metaKey, altKey } = event;
+    const cell = target instanceof Element ? target.closest<HTMLElement>('[data-x]') : null;
+    if (cell === null || altKey) return;
+    const toCorner = ctrlKey || metaKey;
+    const moves: Readonly<Record<string, readonly [x: number, y: number]>> = {
+      ArrowLeft: [x - 1, y],
+      ArrowRight: [x + 1, y],
+      ArrowUp: [x, y - 1],
+      ArrowDown: [x, y + 1],
+      PageUp: [x, y - PAGE_ROWS],
+      PageDown: [x, y + PAGE_ROWS],
+      Home: [0, toCorner ? HEAD : y],
+      End: [lastX, toCorner ? rows.length - 1 : y],
+    };
+    const move = moves[key];
+    const isChoosing = (key === 'Enter' || key === ' ') && !toCorner;
+    if (move !== undefined) {
+      setCursor({
+        row: rows[Math.min(move[1], rows.length - 1)]?.key,
+        x: Math.max(0, Math.min(move[0], lastX)),
+      });
+      useServiceTable.setState({ wantsFocus: true });
+    } else if (isChoosing) (cell.querySelector('button') ?? cell).click();
+    else if (key === 'Escape') useServiceTable.setState({ choice: null });
+    else return;
+    event.preventDefault();
+  };
+
+  const tracks = columns.map(({ kind }) => (kind === 'hosts' ? 'minmax(240px, 3fr)' : 'minmax(84px, 1fr)'));
+  const headCursor = y === HEAD ? x : undefined;
+  return (
+    <table
+      ref={table}
+      // biome-ignore lint/a11y/noNoninteractiveElementToInteractiveRole: ARIA in HTML allows a table to be a grid
+      role="grid"
+      className={styles.table}
+      style={
+        { '--hosts': tracks.join(' '), '--row': `${ROW_HEIGHT}px`, '--head': `${HEAD_HEIGHT}px` } as object
+      }
+      aria-label={say(msg`Services by host`)}
+      aria-rowcount={rows.length + 1}
+      data-wide={columns.length > NARROW_COLUMNS}
+      onFocus={followFocus}
+      onKeyDown={onKeyDown}
+      data-testid="service-table"
+    >
+      <thead>
+        <tr aria-rowindex={1}>
+          <th scope="col" {...stop(0, headCursor)}>
+            {say(msg`Service`)}
+          </th>
+          <th scope="col" {...stop(1, headCursor)}>
+            {say(msg`Who can connect`)}
+          </th>
+          {columns.map((column, index) => (
+            <th
+              key={column.key}
+              scope="col"
+              {...stop(LEADING_COLUMNS + index, headCursor)}
+              {...opening({ column: column.key }, choice)}
+              data-unread={column.places.some(({ reading }) => reading === 'failed')}
+              data-testid={`cell-${column.key}`}
+            >
+              <ColumnTitle column={column} />
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody style={{ height: rows.length * ROW_HEIGHT }}>
+        {virtual.getVirtualItems().map(({ index }) => {
+          const row = rows[index];
+          if (row === undefined) return null;
+          const own = {
+            cursor: index === y ? x : undefined,
+            choice: choice?.row === row.key ? choice : null,
+          };
+          return <Row key={row.key} row={row} index={index} columns={columns} {...own} />;
+        })}
+      </tbody>
+    </table>
+  );
+}
+
+interface RowProps {
+  readonly row: TableRow;
+  readonly index: number;
+  readonly columns: readonly TableColumn[];
+  /** Present if the cursor is in this row, as is the choice. */
+  readonly cursor: number | undefined;
+  readonly choice: Choice | null;
+}
+
+const Row = memo(function Row({ row, index, columns, cursor, choice }: RowProps) {
+  return (
+    <tr
+      aria-rowindex={index + 2}
+      style={{ top: index * ROW_HEIGHT }}
+      data-row={row.key}
+      data-down={row.isDown}
+      data-testid={`service-row-${row.name}`}
+    >
+      <th scope="row" {...stop(0, cursor)} {...opening({ row: row.key }, choice)} data-testid="cell-name">
+        <RowTitle row={row} />
+      </th>
+      <td {...stop(1, cursor)}>
+        {row.ports && <ReachMenu name={row.name} ports={row.ports} tabIndex={-1} />}
+      </td>
+      {row.cells.map((cell, at) => {
+        const column = columns[at];
+        const [worst] = cell.replicas;
+        return (
+          <td
+            key={column?.key}
+            {...stop(LEADING_COLUMNS + at, cursor)}
+            {...(worst && opening({ row: row.key, column: column?.key }, choice))}
+            data-state={worst?.state}
+            data-testid={`cell-${column?.key}`}
+          >
+            <CellText cell={cell} isMixed={row.versionCount > 1} isCount={column?.kind !== 'host'} />
+          </td>
+        );
+      })}
+    </tr>
+  );
+});

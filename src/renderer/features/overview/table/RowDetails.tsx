@@ -1,0 +1,159 @@
+import { useDocumentVisibility } from '@mantine/hooks';
+import { useState } from 'react';
+import type { ListedContainer } from '../../../../shared/capabilities/registrar/live/containers.js';
+import { withProjectRemarks } from '../../../../shared/capabilities/registrar/live/projects.js';
+import { stateText } from '../../../../shared/capabilities/registrar/live/state-text.js';
+import {
+  isUnreadPlace,
+  type Place,
+  type TableColumn,
+} from '../../../../shared/capabilities/registrar/live/table-columns.js';
+import type { Replica, TableRow } from '../../../../shared/capabilities/registrar/live/table-rows.js';
+import type { LiveState } from '../../../../shared/live/index.js';
+import { oncePer } from '../../../../shared/memo.js';
+import { msg } from '../../../../shared/text/index.js';
+import { endpoint } from '../../../../shared/values/index.js';
+import { openService } from '../../../commands/pages.js';
+import { useSay } from '../../../i18n/index.js';
+import { call } from '../../../lib/ipc.js';
+import { useRead } from '../../../lib/queries.js';
+import { useDocument, validText } from '../../../stores/document.js';
+import { useIsShown } from '../../../stores/tabs.js';
+import { Address } from '../../../ui/Address.js';
+import { ActionButton } from '../../../ui/buttons.js';
+import { CrashButtons } from '../../../ui/CrashButtons.js';
+import { ContainerDetails, LogsButton } from '../../../ui/container/ContainerDetails.js';
+import { StateMark, toneOfState } from '../../../ui/container/StateMark.js';
+import { Paged } from '../../../ui/Paged.js';
+import { withCode } from '../../../ui/with-code.js';
+import { LogTail } from './LogTail.js';
+import styles from './panel.module.css';
+import { Stale } from './Stale.js';
+
+const REPLICAS_AT_ONCE = 8;
+/** Each read inspects every container of the host. */
+const RESOLVING_MS = 20_000;
+
+interface RowDetailsProps {
+  readonly row: TableRow;
+  /** Those of the chosen cell. */
+  readonly replicas: readonly Replica[];
+  readonly columns: readonly TableColumn[];
+  readonly liveState: LiveState;
+}
+
+/** Only all hosts together show that two Compose projects share a name. */
+const remarkedIn = oncePer((columns: readonly TableColumn[]) =>
+  withProjectRemarks(columns.flatMap(({ places }) => places.flatMap(({ listing }) => listing ?? []))),
+);
+
+/** Lets the user choose a replica, the worst at first, and shows all that is known about it. */
+export function RowDetails({ row, replicas, columns, liveState }: RowDetailsProps) {
+  const say = useSay();
+  const isVisible = useDocumentVisibility() === 'visible';
+  const isInView = useIsShown() && isVisible;
+  const [chosenKey, setChosenKey] = useState(replicas[0]?.key);
+  const replica = replicas.find(({ key }) => key === chosenKey) ?? replicas[0];
+  if (replica === undefined) return null;
+  const { place, crash, state, instance } = replica;
+  const { host, node, datacenter } = place;
+  const listing = remarkedIn(columns).find((remarked) => remarked.host === host);
+  const container = listing?.containers.find(({ id }) => id === replica.listed?.id);
+  const name = replica.container ?? instance ?? row.name;
+  const stale = listing?.stale.find(({ id }) => id === instance);
+  const service = container?.services.find(({ id }) => id === instance);
+  const hasOwnAddress = container !== undefined && container.services.length > 0;
+  const isInCatalog = liveState.services.some(
+    (service) => service.name === row.name && service.datacenter === datacenter,
+  );
+  return (
+    <>
+      {replicas.length > 1 && (
+        <div data-testid="replicas">
+          <Paged items={replicas} step={REPLICAS_AT_ONCE}>
+            {(other) => (
+              <button
+                key={other.key}
+                type="button"
+                className={`list-button ${styles.replica}`}
+                aria-current={other === replica}
+                onClick={() => setChosenKey(other.key)}
+              >
+                <StateMark state={other.state} />
+                <span className="visually-hidden">{say(stateText(other))}</span>
+                <span className="truncate">
+                  {other.place.host} <span className="muted">{other.container ?? other.instance}</span>
+                </span>
+                <span className="truncate">{other.version}</span>
+              </button>
+            )}
+          </Paged>
+        </div>
+      )}
+      <div className={styles.part} data-testid={`container-${name}`} data-refused={container?.refused}>
+        <div>
+          <div className={`${styles.state} ${toneOfState(state)}`}>
+            <StateMark state={state} size={15} /> <strong>{say(stateText(replica))}</strong>
+          </div>
+          <div className="muted">{say(msg`${name} on ${host}`)}</div>
+          <div className="mono muted">{container?.image}</div>
+          <div className="mono muted">{service && endpoint(service.address, service.port)}</div>
+        </div>
+        {isUnreadPlace(place) && (
+          <p className="muted">{say(msg`The containers on this host cannot be read.`)}</p>
+        )}
+        {!hasOwnAddress && !crash && row.address && <Address {...row.address} />}
+        {container && <ContainerDetails {...{ container, host, node, datacenter, liveState }} isBrief />}
+        {container?.state === 'running' && isInView && <Resolving place={place} container={container} />}
+        {stale && <Stale node={node} instance={stale} />}
+        {container && isInView && (
+          <LogTail key={`${container.id} ${container.state}`} host={host} name={name} />
+        )}
+        <div className={styles.buttons}>
+          {crash ? (
+            <CrashButtons host={host} container={crash} />
+          ) : (
+            container && <LogsButton host={host} name={name} />
+          )}
+          {replica.isService && isInCatalog && (
+            <ActionButton
+              label={msg`Show in the catalog`}
+              size="compact-xs"
+              onClick={() => openService(row.name, datacenter)}
+            />
+          )}
+        </div>
+      </div>
+    </>
+  );
+}
+
+const RESOLVES = { yes: msg`Yes`, no: msg`No`, unknown: msg`Unknown` };
+
+/** Says whether a container can find services by name. The table's poll leaves that out, because it takes longer. */
+function Resolving({
+  place: { node },
+  container,
+}: {
+  readonly place: Place;
+  readonly container: ListedContainer;
+}) {
+  const say = useSay();
+  const text = useDocument(validText);
+  const { data, error } = useRead(
+    ['containers', text, node, container.id],
+    (task) => call('containers:list', { task, text, node }),
+    { pollMs: RESOLVING_MS },
+  );
+  const isReading = data === undefined && error === null;
+  const read = error === null ? data?.hosts[0]?.containers.find(({ id }) => id === container.id) : undefined;
+  const { state = 'unknown', hint } = read?.resolves ?? {};
+  return (
+    <div data-testid="resolves" data-state={isReading ? undefined : state}>
+      <span className={state === 'no' ? 'warn' : 'muted'}>
+        {say(msg`Resolves services: ${isReading ? '…' : RESOLVES[state]}`)}
+      </span>
+      {hint && <div className="muted">{withCode(say(hint))}</div>}
+    </div>
+  );
+}

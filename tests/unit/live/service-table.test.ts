@@ -1,0 +1,234 @@
+/** The rows, cells and versions of the Overview's table. */
+import { describe, expect, it } from 'vitest';
+import type {
+  HostContainers,
+  ListedContainer,
+} from '../../../src/shared/capabilities/registrar/live/containers.js';
+import {
+  columnsOf,
+  type LastSeen,
+  type ReadHost,
+  remember,
+  troubleOf,
+} from '../../../src/shared/capabilities/registrar/live/table-columns.js';
+import { rowsOf, searchedText } from '../../../src/shared/capabilities/registrar/live/table-rows.js';
+import { versionsOf } from '../../../src/shared/capabilities/registrar/live/versions.js';
+import type { Workload, WorkloadState } from '../../../src/shared/capabilities/registrar/live/workloads.js';
+import type { LiveState } from '../../../src/shared/live/index.js';
+import { widestReach } from '../../../src/shared/probes/reach-summary.js';
+import { complete } from '../../../src/shared/reading.js';
+import { english, msg } from '../../../src/shared/text/index.js';
+import { healthy, liveStateOf, withContainers, withReadings } from './fixture.js';
+
+const digest = (letter: string): string => `sha256:${letter.repeat(64)}`;
+
+describe('versions', () => {
+  /** After the image come the letters of its registry digests. */
+  const versions = (...images: string[]) =>
+    versionsOf(
+      images.map((text) => {
+        const [image = '', ...letters] = text.split(' ');
+        return { image, digests: letters.map(digest) };
+      }),
+    );
+
+  it.each([
+    [['web:1.4', 'web:1.5', 'web:1.4'], ['1.4', '1.5', '1.4'], 2],
+    [['web', 'docker.io/library/web:latest'], ['latest', 'latest'], 1],
+    [['hub:5000/web', 'hub:5000/web:2'], ['latest', '2'], 2],
+    [['web a', 'web b', 'web'], ['latest@aaaaaaa', 'latest@bbbbbbb', 'latest'], 2],
+    [['web a', 'web'], ['latest', 'latest'], 1],
+    [['web a', 'web b', 'web b a'], ['latest', 'latest', 'latest'], 1],
+    [[`web@${digest('a')}`, `web@${digest('b')}`], ['aaaaaaa', 'bbbbbbb'], 2],
+    [[`web:1@${digest('a')}`, `web:1@${digest('b')}`], ['1@aaaaaaa', '1@bbbbbbb'], 2],
+    [[`web:1@${digest('a')}`, 'web:1 a'], ['1', '1'], 1],
+    [['shop/web:1', 'shop/canary:1'], ['web:1', 'canary:1'], 2],
+    [['old/web:1', 'new/web:1'], ['old/web:1', 'new/web:1'], 2],
+    [[digest('c'), 'web:1'], ['ccccccc', '1'], 2],
+  ])('of %j are %j', (images, labels, count) => {
+    expect(versions(...images)).toEqual({ labels, count });
+  });
+
+  it('are equal if the digests of one were not read', () => {
+    expect(versionsOf([{ image: 'web', digests: [digest('a')] }, { image: 'web' }]).count).toBe(1);
+  });
+});
+
+let containers = 0;
+
+function service(name: string, state: WorkloadState = 'passing', image = `${name}:1`): Workload {
+  containers += 1;
+  const container = `${name}-${containers}`;
+  const listed: ListedContainer = {
+    id: container,
+    name: container,
+    image,
+    imageId: `built-${containers}`,
+    state: state === 'stopped' || state === 'crashed' ? 'exited' : 'running',
+    services: [],
+    refused: false,
+  };
+  return { name, isService: true, state, container, listed, reaches: [] };
+}
+
+const worker = (name: string, state: WorkloadState = 'running', image?: string): Workload => ({
+  ...service(name, state, image),
+  isService: false,
+});
+
+function host(number: number, workloads: readonly Workload[], more: Partial<HostContainers> = {}): ReadHost {
+  const place = { host: `host${number}`, node: `node${number}`, datacenter: more.datacenter ?? 'dc1' };
+  const listing: HostContainers = { ...place, registrar: 'running', containers: [], stale: [], ...more };
+  return { ...place, address: `10.0.0.${number}`, listing, workloads };
+}
+
+const lost = (number: number, workloads: readonly Workload[] = []): ReadHost => ({
+  ...host(number, workloads),
+  listing: 'failed',
+});
+
+const CALM = liveStateOf(healthy());
+
+function tableOf(hosts: readonly ReadHost[], liveState: LiveState = CALM, lastSeen: LastSeen = new Map()) {
+  const columns = columnsOf(hosts, liveState, lastSeen);
+  return { columns, rows: rowsOf(columns, liveState) };
+}
+
+describe('rows', () => {
+  it('begin with failures, then mixed versions, services, workers and stopped containers', () => {
+    const { rows } = tableOf([
+      host(1, [worker('a-old', 'stopped'), worker('b-job'), service('cart'), service('web'), service('pay')]),
+      host(2, [service('web', 'passing', 'web:2'), service('pay', 'critical'), worker('sender', 'crashed')]),
+    ]);
+    expect(rows.map(({ name }) => name)).toEqual(['sender', 'pay', 'web', 'cart', 'b-job', 'a-old']);
+    expect(rows.filter(({ isDown }) => isDown).map(({ name }) => name)).toEqual(['sender']);
+  });
+
+  it('keep a worker apart from a service of the same name', () => {
+    const { rows } = tableOf([host(1, [service('web'), worker('web')])]);
+    expect(rows.map(({ address }) => address?.text)).toEqual(['web.service.consul', undefined]);
+  });
+
+  it('count replicas, with the worst first', () => {
+    const replicas = [service('web'), service('web', 'crashed', 'web:2'), service('web')];
+    const [cell] = tableOf([host(1, replicas)]).rows[0]?.cells ?? [];
+    expect(cell?.replicas.map(({ state }) => state)).toEqual(['crashed', 'passing', 'passing']);
+    expect(cell).toMatchObject({
+      affected: 1,
+      versions: [
+        { label: '1', count: 2 },
+        { label: '2', count: 1 },
+      ],
+    });
+  });
+
+  it('count a container once, even if it is two instances', () => {
+    const first = service('web');
+    const { rows } = tableOf([host(1, [first, { ...first, instance: 'second', state: 'critical' }])]);
+    expect(rows[0]?.replicas.map(({ state }) => state)).toEqual(['critical']);
+  });
+
+  it('compare neither a stopped container, nor the builds of different hosts', () => {
+    const { rows } = tableOf([
+      host(1, [worker('job'), worker('job', 'stopped', 'job:0')]),
+      host(2, [worker('job')]),
+    ]);
+    expect(rows[0]?.versionCount).toBe(1);
+    expect(rows[0]?.cells[0]?.versions).toEqual([{ label: '1', count: 1 }]);
+  });
+
+  it('have the ports of all hosts; none if nothing listens, and no answer if nothing runs', () => {
+    const reaches = [{ port: 5432, reach: 'cluster' as const }];
+    const { rows } = tableOf([
+      host(1, [worker('ended', 'crashed'), { ...service('db'), reaches }, worker('job')]),
+      host(2, [{ ...service('db'), reaches }]),
+    ]);
+    expect(rows.map(({ ports }) => ports?.map(({ host, port }) => `${host}:${port}`))).toEqual([
+      undefined,
+      ['host1:5432', 'host2:5432'],
+      [],
+    ]);
+    expect(rows.map(searchedText)[1]).toMatch(/5432.*host2 db:1/);
+  });
+
+  it('include a service on a node that the document does not have', () => {
+    const instances = complete([
+      { service: 'rds', id: 'rds', node: 'outside', address: '192.0.2.1', port: 5432, tags: [] },
+    ]);
+    const { columns, rows } = tableOf([host(1, [])], liveStateOf(withReadings(healthy(), { instances })));
+    expect(columns.map(({ kind }) => kind)).toEqual(['host', 'foreign']);
+    expect(rows).toMatchObject([{ address: { text: 'rds.service.consul:5432' }, versionCount: 0 }]);
+    expect(rows[0]?.cells.map(({ replicas }) => replicas.length)).toEqual([0, 1]);
+  });
+
+  it('span datacenters, and name the datacenter of a service that has only one', () => {
+    const datacenters = CALM.datacenters.flatMap((first) => [first, { ...first, name: 'dc2' }]);
+    const second = host(2, [service('web', 'passing', 'web:2'), service('db')], { datacenter: 'dc2' });
+    const { rows } = tableOf([host(1, [service('web')]), second], { ...CALM, datacenters });
+    expect(rows.map(({ address, versionCount }) => [address?.text, versionCount])).toEqual([
+      ['web.service.consul', 2],
+      ['db.service.dc2.consul', 1],
+    ]);
+  });
+});
+
+describe('a host that cannot be read', () => {
+  const inCatalog: Workload = { name: 'db', isService: true, state: 'critical', instance: 'db' };
+  const db = { ...service('db'), reaches: [{ reach: 'cluster' as const }] };
+  const before = [host(1, [service('web'), db]), host(2, [service('db'), worker('job')])];
+  const now = [host(1, [service('web'), db]), lost(2, [inCatalog])];
+  const { rows } = tableOf(now, CALM, remember(remember(new Map(), before), now));
+
+  it('keeps the rows of what last ran there, without a state or a version', () => {
+    const there = rows.map(({ name, cells }) => [name, cells[1]?.replicas.map(({ state }) => state)]);
+    expect(there).toEqual([
+      ['db', ['critical']],
+      ['web', []],
+      ['job', ['unknown']],
+    ]);
+    expect(rows.flatMap(({ cells }) => cells[1]?.versions)).toEqual([]);
+  });
+
+  it('leaves no cell empty, and no port private', () => {
+    expect(rows.map(({ cells }) => cells.map(({ isIncomplete }) => isIncomplete))).toEqual(
+      Array(3).fill([false, true]),
+    );
+    expect(widestReach(rows[0]?.ports ?? []).reach).toBe('unknown');
+  });
+
+  it('forgets them once it is read again', () => {
+    const emptied = remember(remember(new Map(), before), [host(2, [])]);
+    expect(tableOf([lost(2)], CALM, emptied).rows).toEqual([]);
+  });
+
+  it('differs from one that is not read yet, or not deployed', () => {
+    const unread = [1, 9].map((number) => ({ ...host(number, []), listing: undefined }));
+    const { columns } = tableOf(unread, liveStateOf(withContainers(healthy(), { node1: 'running' })));
+    expect(columns.map(({ places }) => places[0].reading)).toEqual(['pending', 'not-deployed']);
+  });
+});
+
+describe('columns', () => {
+  const hosts = (length: number) =>
+    Array.from({ length }, (_, index) =>
+      host(index + 1, [index === 6 ? service('web', 'crashed', 'web:2') : service('web')]),
+    );
+
+  it('become one count above eight hosts, which leads to the failure first', () => {
+    expect(tableOf(hosts(8)).columns).toHaveLength(8);
+    const { columns, rows } = tableOf(hosts(9));
+    expect(columns.map(({ kind }) => kind)).toEqual(['hosts']);
+    expect(rows[0]?.cells[0]?.versions).toEqual([
+      { label: '1', count: 8 },
+      { label: '2', count: 1 },
+    ]);
+    expect(rows[0]?.cells[0]?.replicas[0]?.place.host).toBe('host7');
+  });
+
+  it('say why a host needs attention', () => {
+    const stale = [{ id: 'web', name: 'web', address: '', port: 80, reason: msg`crashed` }];
+    const all = [host(1, []), lost(2), host(3, [], { registrar: 'stopped' }), host(4, [], { stale })];
+    const troubles = tableOf(all).columns.map(({ places }) => english(troubleOf(places[0]) ?? ''));
+    expect(troubles).toEqual(['', 'Cannot be read', 'Registrar stopped', '1 stale instance']);
+  });
+});
