@@ -141,7 +141,7 @@ export const isOnHostNetwork = ({ HostConfig, State }: Container): boolean =>
  * Returns the ports on which the programs of a container on the host's network listen; undefined if only root can tell.
  * @param all the output of {@link ENTRANCES_SCRIPT} and of the listeners' script
  */
-export function listeningPortsOf({ Id }: Container, all: Sections): HostPort[] | undefined {
+export function listeningPortsOf({ Id }: Pick<Container, 'Id'>, all: Sections): HostPort[] | undefined {
   const pids = new Set(
     (all.get('process') ?? []).flatMap((line) => (line.endsWith(`:${Id}`) ? line.split('/')[2] : [])),
   );

@@ -59,6 +59,7 @@ function relevant(facts: HostFacts): unknown {
       privatePorts: {
         ...privatePorts,
         published: undefined,
+        listenersUnread: undefined,
         masquerades: undefined,
         tunnels: undefined,
         loginFrom: undefined,

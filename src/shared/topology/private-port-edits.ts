@@ -1,15 +1,23 @@
 /** Edits of `privatePorts` that change who can connect to one port. Text in, text out, comments kept. */
+import { isAlias, isCollection } from 'yaml';
 import { RaftyardError } from '../errors.js';
 import { msg, offering } from '../text/index.js';
 import { CONSUL_ENTRY, coversPort, insideOf, overlapsPorts } from '../values/index.js';
-import { edit, TopologyDocument } from './document.js';
+import { type DocumentPath, edit, TopologyDocument } from './document.js';
 import { fields, isFields, list } from './lenient.js';
 import { AGENT_PORTS, canonicalSource, openingProblem, writtenEntry, writtenPort } from './private-ports.js';
+import { readSource } from './source.js';
 import { YamlEditor } from './yaml-editor.js';
 
 const PATH = ['privatePorts'];
 
 const sourcesOf = (entry: unknown): string[] => list(fields(entry)['from']).map(String);
+
+/** Returns whether a value has or uses a YAML anchor, so that a change of it could also apply to another port. */
+function isAliased(text: string, path: DocumentPath): boolean {
+  const node = readSource(text).document?.getIn(path, true);
+  return isAlias(node) || (isCollection(node) && node.anchor !== undefined);
+}
 
 /** Returns a document whose `privatePorts` also has these entries. */
 export const withPrivatePorts = (text: string, entries: readonly string[]): string =>
@@ -39,9 +47,7 @@ export function withAdmitted(text: string, port: string, typed: readonly string[
 
   const entry = own.find(isFields) ?? own[0];
   const index = written.indexOf(entry);
-  const sources = fields(entry)['from'];
-  // Through a YAML alias, another port may have the same list.
-  const isShared = written.filter((other) => fields(other)['from'] === sources).length > 1;
+  const isShared = [[index], [index, 'from']].some((place) => isAliased(text, [...PATH, ...place]));
   if (typeof entry === 'string' || typeof entry === 'number')
     document.set([...PATH, index], writtenEntry({ port, from }));
   else if (entry === undefined || isShared)

@@ -332,6 +332,52 @@ describe('in a plan', () => {
       expect(issuesOf(planApply(topology, having(had)))).toEqual(expected);
     });
 
+    const messagesOf = ({ issues }: Plan, wanted: string): string[] =>
+      issues.flatMap(({ code, message }) => (code === wanted ? english(message) : []));
+    const on = (host: string, special: Facts, others: Facts): Facts => ({
+      ...others,
+      ...(special[host] && { [host]: special[host] }),
+    });
+
+    it('are confirmed once for all hosts, with the containers of each', () => {
+      const facts = on('docker02', applied(REDIS), applied({ published: [] }));
+      expect([...new Set(messagesOf(planApply(admitting(backup), facts), 'private-from'))]).toEqual([
+        'These machines outside the cluster gain access: 192.0.2.50 at port 6379, which leads to redis (6379) on docker02',
+      ]);
+    });
+
+    // biome-ignore format: one case per line
+    it.each<[string, Partial<PrivatePortFacts>, string[]]>([
+      ['not where nothing listens', { published: [] }, []],
+      ['where a container listens', REDIS, ['which leads to redis (6379)']],
+      ['where the containers are unknown', {}, ['where it is unknown what listens']],
+      ['where the sockets are unknown', { published: [], listenersUnread: true }, ['where it is unknown what listens']],
+    ])('are asked about again on a new host: %s', (_, found, endings) => {
+      const facts = on('docker03', withGuard(deployed(open), found), having(backup));
+      const messages = messagesOf(planApply(admitting(backup), facts), 'private-from');
+      expect(messages.map((message) => message.split(', ').at(-1))).toEqual(endings);
+    });
+
+    it('name the containers that an address no longer reaches', () => {
+      const facts = applied({ ...REDIS, installed: { ...RULES, api: false, openings: [backup] } });
+      expect(messagesOf(planApply(closed, facts), 'private-from-ends')[0]).toContain('to redis (6379)');
+    });
+
+    it('name every container of a port that opens, also one on the host’s network', () => {
+      const published = [
+        ...Array.from({ length: 12 }, (_, index) => ({ container: `redis${index}`, ports: ['6379'] })),
+        { container: 'direct', ports: ['6379'], onHostNetwork: true as const },
+      ];
+      const facts = onEach(applied({ published }), (host) => ({
+        ...host,
+        listeners: [{ protocol: 'tcp', address: '0.0.0.0', port: 6379, process: 'httpd' }],
+      }));
+      const [message = ''] = messagesOf(planApply(admitting(), facts), 'private-opened');
+      expect(message.match(/\w+(?= \(6379\))/g)?.sort()).toEqual(
+        published.map(({ container }) => container).sort(),
+      );
+    });
+
     it('are described as they are before the step', () => {
       const [step] = stepsOfKind(planApply(admitting(backup), applied()), 'api-guard');
       expect(english(step?.before ?? '')).toBe('port 6379 is not open to 192.0.2.50 yet');

@@ -3,10 +3,12 @@
 import type Docker from 'dockerode';
 import { PRIVATE_LISTS, RULES_VERSION } from '../../../shared/capabilities/port-guard/desired/guard.js';
 import { cleanField } from '../../../shared/clean.js';
+import { OWN_LABELS } from '../../../shared/desired/own-containers.js';
 import { groupBy } from '../../../shared/group-by.js';
 import { oncePer } from '../../../shared/memo.js';
 import type { PrivatePortFacts, Published } from '../../../shared/plan/capability-data/port-guard.js';
 import { GATEWAY_BRIDGE } from '../../../shared/shell/bridge-rules.js';
+import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { allNodes, wanAddress } from '../../../shared/topology/create.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { defined } from '../../../shared/values/defined.js';
@@ -21,12 +23,17 @@ import {
 } from '../../../shared/values/index.js';
 import type { Engine } from '../../engine/preflight/docker.js';
 import { nameOf } from '../../host/docker/name.js';
-import { type Sections, sections } from '../../host/script-sections.js';
+import { LINES_FUNCTION, type Sections, sections } from '../../host/script-sections.js';
 import { eachContainer } from '../../probes/container/each-container.js';
 import { containerSourceOn } from '../../probes/container-source.js';
-import { PORT_RANGE_SCRIPT, publishedPortsOf } from '../../probes/entrances.js';
+import {
+  ENTRANCES_SCRIPT,
+  listeningPortsOf,
+  PORT_RANGE_SCRIPT,
+  publishedPortsOf,
+} from '../../probes/entrances.js';
 import { MASQUERADE_SCRIPT, parseMasquerade } from '../../probes/masquerade.js';
-import { parseSources } from '../../probes/network.js';
+import { LISTENERS_SCRIPT, parseSources } from '../../probes/network.js';
 import { namedBridges } from '../../probes/own-host.js';
 import { PRIVATE_PORTS_SCRIPT, parsePrivatePorts } from '../../probes/private-ports.js';
 import { readShielded } from '../../probes/shielded.js';
@@ -128,7 +135,36 @@ function containerSourcesOf({ topology, output }: InspectedHost): string[] {
   return [...new Set(found)];
 }
 
+const LISTENING_SCRIPT = `${SEARCH_PATH}
+${LINES_FUNCTION}(${LISTENERS_SCRIPT})
+${ENTRANCES_SCRIPT}
+`;
+
 const isOnLoopback = ({ IP = '' }: Docker.Port): boolean => isLoopback(IP);
+
+const shownName = ({ Id, Names }: Docker.ContainerInfo): string =>
+  cleanField(nameOf({ Name: Names[0] ?? Id }), 100);
+
+/** Returns the ports of the applications on the host's network. Without root it finds none, and the plan names their programs instead. */
+async function listeningOn(
+  connection: InspectedHost['connection'],
+  containers: readonly Docker.ContainerInfo[],
+): Promise<Published[]> {
+  const applications = containers.filter(({ State, HostConfig, Labels }) => {
+    const isOwn = OWN_LABELS.some((label) => Labels?.[label] !== undefined);
+    return State === 'running' && HostConfig?.NetworkMode === 'host' && !isOwn;
+  });
+  if (applications.length === 0) return [];
+  const ids = applications.map(({ Id }) => Id);
+  const all = sections(await scriptRunner(connection, true)(LISTENING_SCRIPT, ids));
+  return applications.map((container) => {
+    const outward = (listeningPortsOf(container, all) ?? []).filter(({ entrances }) =>
+      entrances.some(({ address }) => !isLoopback(address)),
+    );
+    const ports = [...new Set(outward.map(({ port }) => String(port)))];
+    return { container: shownName(container), ports, onHostNetwork: true };
+  });
+}
 
 /**
  * Returns the published ports, except those that only the host reaches. Docker lists only the present ports of running containers. A
@@ -144,7 +180,8 @@ async function publishedOn(
   const containers = await engine.containers();
   const withLoopback = containers.filter(({ Ports }) => Ports?.some(isOnLoopback));
   const shielded = await readShielded(connection, scriptRunner(connection, true), withLoopback, networks);
-  const found = await eachContainer(containers, async ({ Id, State, Names, Ports }) => {
+  const found = await eachContainer(containers, async (container) => {
+    const { Id, State, Ports } = container;
     const isOnlyForHost = (port: Docker.Port): boolean => shielded.has(Id) && isOnLoopback(port);
     const present = (Ports ?? []).flatMap((port) => (isOnlyForHost(port) ? [] : port.PublicPort));
     const isRunning = State === 'running';
@@ -161,12 +198,13 @@ async function publishedOn(
         [...new Set(entrances.flatMap(({ choices = [] }) => choices))].map((among) => ({ port, among })),
       );
     return {
-      container: cleanField(nameOf({ Name: Names[0] ?? Id }), 100),
+      container: shownName(container),
       ports: [...new Set(ports.filter(isPorts))],
       ...(chosen.length > 0 && { chosen }),
     };
   });
-  return found.filter(({ ports }) => ports.length > 0);
+  const listening = await listeningOn(connection, containers);
+  return [...found, ...listening].filter(({ ports }) => ports.length > 0);
 }
 
 /** Reads what a private port must not close: the port of this login, and the tunnels. */
@@ -240,5 +278,7 @@ export async function privatePortFacts(
     ),
     ...ways,
     ...defined({ published }),
+    // At least the SSH server listens on every host.
+    ...(hasPorts && inspection.facts.listeners.length === 0 && { listenersUnread: true }),
   };
 }

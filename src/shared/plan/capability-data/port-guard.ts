@@ -43,11 +43,15 @@ export interface PrivatePortFacts {
   readonly tunnels?: readonly Tunnel[];
   /** The ports that containers publish, also stopped ones; read only for a user's ports. */
   readonly published?: readonly Published[];
+  /** The host's listening sockets could not be read. */
+  readonly listenersUnread?: true;
 }
 
 export interface Published {
   readonly container: string;
   readonly ports: readonly string[];
+  /** It publishes nothing, but listens at these ports on the host's network. */
+  readonly onHostNetwork?: true;
   /** The present ports that Docker chose, each with the range from which it chooses at the next start. */
   readonly chosen?: readonly { readonly port: number; readonly among: string }[];
 }

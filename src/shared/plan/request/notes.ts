@@ -51,6 +51,14 @@ export const groupIssues = <Issue extends ShownIssue>(issues: readonly Issue[]):
     1,
   );
 
+/** Issues that name the containers which gain or lose callers. None of them may be only counted. */
+const NAMES_CONTAINERS: ReadonlySet<string> = new Set<PlanIssue['code']>([
+  'private-ports',
+  'private-opened',
+  'private-from',
+  'private-from-ends',
+]);
+
 const MAX_SPELLED_OUT = 3;
 const MAX_NAMES = 30;
 
@@ -87,7 +95,8 @@ export function statementsOf<Issue extends ShownIssue>(
   const isConfirmed =
     first.severity === 'confirm' &&
     (distinct.size <= MAX_SPELLED_OUT || others.some((one) => causeOf(one) !== causeOf(first)));
-  if (distinct.size > 1 && !isConfirmed) return { statements: [first], similar: others };
+  const isSpelledOut = isConfirmed || NAMES_CONTAINERS.has(first.code);
+  if (distinct.size > 1 && !isSpelledOut) return { statements: [first], similar: others };
   const statements = [...distinct.values()].map((same): Statement => {
     const subjects = [...new Set(same.map(subjectOf))];
     if (subjects.length === 1) return same[0];

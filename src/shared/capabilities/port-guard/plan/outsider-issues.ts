@@ -1,14 +1,15 @@
 /** Issues about the machines outside the cluster that gain or lose access to private ports. Pure. */
 
 import type { DesiredPrivatePorts, PrivateRules } from '../../../desired/types.js';
+import { groupBy } from '../../../group-by.js';
 import { oncePer } from '../../../memo.js';
 import type { Facts, ReachableFacts } from '../../../plan/facts.js';
 import type { PlanIssue } from '../../../plan/types.js';
-import { firstOf, joinReasons, type Message, msg, offering } from '../../../text/index.js';
+import { firstOf, joinReasons, type Message, msg, offering, type Text } from '../../../text/index.js';
 import { entryText, type Opening, sourcesWithPorts } from '../../../topology/private-ports.js';
 import { insideOf, subtractPorts } from '../../../values/index.js';
 import type { PlannedHost } from '../../contract/plan.js';
-import { SHOWN, usersOf } from './port-users.js';
+import { knowsUsers, usersOf } from './port-users.js';
 import { hasAgent, installedOn, interfaceAddresses } from './private-rules.js';
 
 type Finding = Omit<PlanIssue, 'host'>;
@@ -48,20 +49,61 @@ const beyond = (some: readonly Opening[] = [], others: readonly Opening[] = []):
     return lacking.length === 0 ? [] : { port, from: lacking };
   });
 
-function openingText(facts: ReachableFacts, { port, from }: Opening): Message {
-  const users = usersOf(facts, [port]);
-  return users.length === 0
-    ? msg`${from} at port ${port}, where nothing listens yet`
-    : msg`${from} at port ${port}, which leads to ${firstOf(users, SHOWN)}`;
+const reachableIn = oncePer((all: Facts) =>
+  Object.values(all).filter((facts): facts is ReachableFacts => facts.reachable),
+);
+
+/** What any host of the cluster admits already. The user has confirmed that before. */
+const confirmedIn = oncePer((all: Facts): Opening[] => {
+  const installed = reachableIn(all).flatMap((facts) => installedOn(facts)?.openings ?? []);
+  return [...new Map(installed.map((opening) => [entryText(opening), opening])).values()];
+});
+
+/** Names each user of a port once, with its hosts unless all have it. */
+function usersAmong(hosts: readonly ReachableFacts[], port: string): Text[] {
+  const found = hosts.flatMap((facts) => usersOf(facts, [port]).map((user) => ({ user, host: facts.host })));
+  return [...groupBy(found, ({ user }) => user)].map(([user, places]) =>
+    places.length === hosts.length ? user : msg`${user} on ${places.map(({ host }) => host)}`,
+  );
 }
 
-function added(facts: ReachableFacts, rules: PrivateRules): Finding | undefined {
-  const openings = beyond(rules.openings, installedOn(facts)?.openings);
-  if (openings.length === 0) return undefined;
+function openingText(hosts: readonly ReachableFacts[], { port, from }: Opening): Message {
+  const users = usersAmong(hosts, port);
+  if (users.length > 0) return msg`${from} at port ${port}, which leads to ${users}`;
+  return hosts.every(knowsUsers)
+    ? msg`${from} at port ${port}, where nothing listens yet`
+    : msg`${from} at port ${port}, where it is unknown what listens`;
+}
+
+/** All hosts get the same sentence about a new opening, so that the user confirms it once. */
+const textsForCluster = oncePer((_all: Facts) => new Map<string, Message>());
+
+function clusterText({ node, all }: PlannedHost, opening: Opening): Message {
+  const texts = textsForCluster(all);
+  const known = texts.get(entryText(opening));
+  if (known !== undefined) return known;
+  const members = new Set(node.privatePorts?.members.map(({ host }) => host));
+  const text = openingText(
+    reachableIn(all).filter(({ host }) => members.has(host)),
+    opening,
+  );
+  texts.set(entryText(opening), text);
+  return text;
+}
+
+function added(input: PlannedHost, rules: PrivateRules): Finding | undefined {
+  const { facts, all } = input;
+  const texts = beyond(rules.openings, installedOn(facts)?.openings).flatMap((opening) => {
+    const isNewToCluster = beyond([opening], confirmedIn(all)).length > 0;
+    if (isNewToCluster) return clusterText(input, opening);
+    const isUnusedHere = knowsUsers(facts) && usersOf(facts, [opening.port]).length === 0;
+    return isUnusedHere ? [] : openingText([facts], opening);
+  });
+  if (texts.length === 0) return undefined;
   return {
     severity: 'confirm',
     code: 'private-from',
-    message: msg`These machines outside the cluster gain access: ${joinReasons(openings.map((one) => openingText(facts, one)))}`,
+    message: msg`These machines outside the cluster gain access: ${joinReasons(texts)}`,
     hint: msg`The rules trust the source address, and do not encrypt the traffic. For a program on the host’s network, the host’s firewall must open the port too.`,
   };
 }
@@ -72,12 +114,20 @@ function removed(facts: ReachableFacts, rules: PrivateRules): Finding | undefine
   const had = (installedOn(facts)?.openings ?? []).flatMap(({ port, from }) =>
     subtractPorts([port], open).map((kept) => ({ port: kept, from })),
   );
-  const sources = sourcesWithPorts(beyond(had, rules.openings));
-  if (sources.length === 0) return undefined;
+  const ended = beyond(had, rules.openings);
+  if (ended.length === 0) return undefined;
+  const sources = firstOf(sourcesWithPorts(ended));
+  const users = usersOf(
+    facts,
+    ended.map(({ port }) => port),
+  );
   return {
     severity: 'warning',
     code: 'private-from-ends',
-    message: msg`These machines are no longer admitted, but their open connections stay: ${firstOf(sources, SHOWN)}`,
+    message:
+      users.length === 0
+        ? msg`These machines are no longer admitted, but their open connections stay: ${sources}`
+        : msg`These machines are no longer admitted to ${users}, but their open connections stay: ${sources}`,
     hint: msg`To end the connections, restart the application.`,
   };
 }
@@ -102,7 +152,7 @@ function gateway({ node, facts }: PlannedHost, { ports }: PrivateRules): Finding
 
 export const outsiderIssues = (input: PlannedHost, rules: PrivateRules): (Finding | undefined)[] => [
   toNetworks(input, rules),
-  added(input.facts, rules),
+  added(input, rules),
   removed(input.facts, rules),
   gateway(input, rules),
 ];

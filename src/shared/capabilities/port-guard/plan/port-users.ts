@@ -4,9 +4,6 @@ import type { ListenerFacts, ReachableFacts } from '../../../plan/facts.js';
 import { coversPort, isLoopback, overlapsPorts } from '../../../values/index.js';
 import { DHCPV6_CLIENT_PORT } from '../desired/guard.js';
 
-/** How many of them a message names. */
-export const SHOWN = 10;
-
 export const outward = ({ listeners }: ReachableFacts): ListenerFacts[] =>
   listeners.filter(({ address }) => !isLoopback(address));
 
@@ -18,16 +15,24 @@ const isResolver = ({ dns, containerApi }: ReachableFacts, { process, address }:
 
 /** Returns the containers and programs that use some of these ports, each with its port. The agent, the resolver and DHCPv6 do not count. */
 export function usersOf(facts: ReachableFacts, entries: readonly string[]): string[] {
-  const containers = (facts.containerApi?.private?.published ?? []).flatMap(({ container, ports }) =>
+  const published = facts.containerApi?.private?.published ?? [];
+  const ofHostNetwork = published.flatMap(({ ports, onHostNetwork }) => (onHostNetwork ? ports : []));
+  const containers = published.flatMap(({ container, ports }) =>
     ports.filter((port) => overlapsPorts(port, entries)).map((port) => `${container} (${port})`),
   );
   const programs = outward(facts)
     .filter(({ protocol, port }) => protocol !== 'udp' || port !== DHCPV6_CLIENT_PORT)
-    .filter((listener) => !isResolver(facts, listener))
+    .filter((listener) => !isResolver(facts, listener) && !coversPort(ofHostNetwork, listener.port))
     .filter(
       ({ port, process = '' }) =>
         coversPort(entries, port) && !['consul', 'docker-proxy', 'dockerd'].includes(process),
     )
     .map(({ port, process = '?' }) => `${process} (${port})`);
   return [...new Set([...containers, ...programs])].sort();
+}
+
+/** Returns whether an empty result of {@link usersOf} proves that nothing uses one of the user's ports. */
+export function knowsUsers({ containerApi }: ReachableFacts): boolean {
+  const { published, listenersUnread } = containerApi?.private ?? {};
+  return published !== undefined && listenersUnread !== true;
 }

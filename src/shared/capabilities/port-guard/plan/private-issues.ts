@@ -4,12 +4,12 @@ import type { PrivateRules } from '../../../desired/types.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import type { PlanIssue } from '../../../plan/types.js';
 import { isGeneratedBridge } from '../../../shell/bridge-rules.js';
-import { firstOf, type Message, msg, offering } from '../../../text/index.js';
+import { type Message, msg, offering } from '../../../text/index.js';
 import { coversPort, isPrivateAddress, subtractPorts } from '../../../values/index.js';
 import type { PlannedHost } from '../../contract/plan.js';
 import { guardLayout, removalCommands, WATCH_SECONDS } from '../desired/guard.js';
 import { outsiderIssues } from './outsider-issues.js';
-import { outward, SHOWN, usersOf } from './port-users.js';
+import { outward, usersOf } from './port-users.js';
 import { installedOn, lastRules, obstacleOn } from './private-rules.js';
 import { tunnelIssues } from './tunnel-issues.js';
 
@@ -59,7 +59,7 @@ function closing(facts: ReachableFacts, rules: PrivateRules): Finding | undefine
   return {
     severity: 'warning',
     code: 'private-ports',
-    message: msg`Only the cluster’s hosts and their containers will reach ${firstOf(users, SHOWN)}`,
+    message: msg`Only the cluster’s hosts and their containers will reach ${users}`,
   };
 }
 
@@ -72,7 +72,7 @@ function opening(facts: ReachableFacts, rules: PrivateRules | undefined): Findin
   return {
     severity: 'confirm',
     code: 'private-opened',
-    message: msg`No longer private, so any machine that reaches the host may connect: ${firstOf(users, SHOWN)}`,
+    message: msg`No longer private, so any machine that reaches the host may connect: ${users}`,
     hint: offering(msg`To prevent that, keep these ports in privatePorts.`, 'private-ports'),
   };
 }
@@ -88,7 +88,7 @@ function chosenByDocker(facts: ReachableFacts, { ports }: PrivateRules): Finding
   return {
     severity: 'warning',
     code: 'private-chosen',
-    message: msg`Docker chose these ports, so they are private only until their containers restart: ${firstOf(users, SHOWN)}`,
+    message: msg`Docker chose these ports, so they are private only until their containers restart: ${users}`,
     hint: msg`Publish a fixed port, as in -p 5432:5432, and list that one.`,
   };
 }
