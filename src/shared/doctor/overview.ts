@@ -16,7 +16,7 @@ import type { LiveProblem, LiveProblemCode, LiveState, ProblemSeverity } from '.
 import { causeOf, firstOf, groupSimilar, type Message, msg } from '../text/index.js';
 import { type Explained, explain, withCauses } from './causes.js';
 import type { LiveCase } from './rules/case.js';
-import { type Down, downAgents, isCutOff } from './rules/down.js';
+import { type Down, downAgents, downText, isCutOff } from './rules/down.js';
 import { LIVE_RULES } from './rules/live.js';
 
 export interface ProblemRow {
@@ -86,16 +86,22 @@ function rowOf(first: LiveProblem, others: readonly LiveProblem[]): ProblemRow {
   };
 }
 
+/** Returns the agents of a cause that are down. */
+function agentsOf({ datacenter, node, nodes }: Explained['cause'], all: ReadonlyMap<string, Down>): Down[] {
+  const names = nodes ?? (node === undefined ? [] : [node]);
+  return names.flatMap((name) => all.get(`${datacenter}/${name}`) ?? []);
+}
+
 /** Returns the row of a cause. Its key stays the same while an outage changes its form, or a check its output. */
 function causeRow(
   { cause, symptoms }: Explained,
   shownBy: LiveProblem,
   all: ReadonlyMap<string, Down>,
 ): ProblemRow {
-  const { code, datacenter, service, node, nodes = node === undefined ? [] : [node], message } = cause;
+  const { code, datacenter, service, node, message } = cause;
   const row = { ...rowOf(shownBy, symptoms), summary: message };
   if (code === 'service-down') return { ...row, key: `${datacenter}/${service ?? `/${node}`}` };
-  const [first, ...others] = nodes.flatMap((name) => all.get(`${datacenter}/${name}`) ?? []);
+  const [first, ...others] = agentsOf(cause, all);
   return {
     ...row,
     ...(LEADERLESS.has(shownBy.code) && { key: keyOf({ ...shownBy, code: 'no-leader' }) }),
@@ -135,8 +141,14 @@ function verdictRow({ details = [], ...verdict }: FoldedProblem): ProblemRow {
   };
 }
 
-/** The agent is down, but its host and the containers there may well run. */
-const ONLY_AGENT: ReadonlySet<Down['code']> = new Set(['agent-stopped', 'agent-crashed', 'no-agent']);
+/** These causes take every instance of a node out of DNS, whatever its containers do. */
+const ENDS_NAMES: ReadonlySet<Down['code']> = new Set([
+  'agent-stopped',
+  'agent-crashed',
+  'no-agent',
+  'host-unreachable',
+  'docker-unavailable',
+]);
 
 /** Returns whether all instances that cause a verdict are on the agents of this cause. */
 function followsFrom(
@@ -146,19 +158,25 @@ function followsFrom(
 ): boolean {
   const isOwn = (node: string): boolean =>
     (cause.node === node || cause.nodes?.includes(node) === true) &&
-    ONLY_AGENT.has(down.get(`${datacenter}/${node}`)?.code ?? 'unexplained');
+    ENDS_NAMES.has(down.get(`${datacenter}/${node}`)?.code ?? 'unexplained');
   return cause.datacenter === datacenter && nodes.length > 0 && nodes.every(isOwn);
 }
 
 /** Lists verdicts under the row of their cause, whose summary then names the services that are down. */
-function withVerdicts(row: ProblemRow, verdicts: readonly LiveProblem[]): ProblemRow {
+function withVerdicts(
+  row: ProblemRow,
+  verdicts: readonly LiveProblem[],
+  agents: readonly Down[],
+): ProblemRow {
   const down = [
     ...new Set(verdicts.flatMap(({ code, service = '' }) => (code === 'name-down' ? service : []))),
   ];
+  // SSH's error and the state of the quorum remain in the details, so that the names stand out.
+  const cause = row.code === 'host-unreachable' && agents.length > 0 ? downText(agents) : row.summary;
   return {
     ...row,
     problems: [...row.problems, ...verdicts],
-    ...(down.length > 0 && { summary: msg`${row.summary}; not answering: ${firstOf(down)}` }),
+    ...(down.length > 0 && { summary: msg`${cause}; not answering: ${firstOf(down)}` }),
   };
 }
 
@@ -208,6 +226,7 @@ export function problemRows(liveState: LiveState, edits: Edits): ProblemRows {
       ? withVerdicts(
           causeRow(one, one.cause.shownBy, down),
           verdicts.filter((verdict) => followsFrom(verdict, one, down)),
+          agentsOf(one.cause, down),
         )
       : [],
   );

@@ -302,12 +302,14 @@ describe('a name that is down', () => {
     expect(row?.actions[0]).toBe('start');
   });
 
-  it('keeps its own row if an instance fails elsewhere, or the whole host is lost', () => {
-    for (const rows of [
-      rowsWith(without(['node4']), 'node4', 'node1'),
-      rowsWith(without(['node4'], null), 'node4'),
-    ])
-      expect(rows.map(({ code }) => code)).toContain('name-down');
+  it('is listed under the lost host of its only instance', () => {
+    expect(rowsWith(without(['node4'], null), 'node4').map(({ summary }) => summary)).toEqual([
+      'host-node4 is unreachable; not answering: db',
+    ]);
+  });
+
+  it('keeps its own row if an instance fails elsewhere', () => {
+    expect(rowsWith(without(['node4']), 'node4', 'node1').map(({ code }) => code)).toContain('name-down');
   });
 });
 

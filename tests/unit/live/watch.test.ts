@@ -265,4 +265,19 @@ describe('reading Docker and Consul output', () => {
     ]);
     expect(reads).toBe(2);
   });
+
+  const lost = new RaftyardError('connection-lost', 'cannot open an SSH channel: No response from server');
+  const late = new RaftyardError('timeout', 'Docker did not respond within 10 s');
+
+  // biome-ignore format: one case per line
+  it.each<[string, RaftyardError, () => Promise<unknown>, string]>([
+    ['the host for a dead SSH channel', lost, () => Promise.reject(lost), 'host-unreachable'],
+    ['the host if a command times out too', late, () => Promise.reject(late), 'host-unreachable'],
+    ['Docker for its silence if SSH works', late, async () => ({ code: 0 }), 'timeout'],
+    ['Docker for a lost request if SSH works', lost, async () => ({ code: 0 }), 'connection-lost'],
+  ])('blames %s', async (_, error, exec, code) => {
+    const connection = { host: { name: 'docker01' }, exec } as unknown as HostConnection;
+    const read = containerReader(threeServers(), { name: 'node1' } as Node, () => Promise.reject(error));
+    await expect(read(connection)).rejects.toMatchObject({ code });
+  });
 });

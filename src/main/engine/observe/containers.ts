@@ -1,9 +1,12 @@
 /** Reads the state of the agents' containers. */
+import { setTimeout } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import type { LogCause } from '../../../shared/consul/index.js';
 import { CLUSTER_LABEL, NODE_LABEL } from '../../../shared/desired/labels.js';
+import { type ErrorCode, RaftyardError } from '../../../shared/errors.js';
 import type { ObservedContainer } from '../../../shared/live/evidence.js';
 import type { ContainerState } from '../../../shared/live/index.js';
+import { msg } from '../../../shared/text/index.js';
 import type { Host, Node, Topology } from '../../../shared/topology/types.js';
 import type { HostConnection } from '../../host/types.js';
 import { whyExited } from '../agents/last-log-lines.js';
@@ -62,6 +65,29 @@ export async function dataVolumes(
   return (Volumes ?? []).map(({ Name }) => Name).filter((name) => !anonymous || /^[\da-f]{64}$/.test(name));
 }
 
+/** The errors that a lost host and a faulty Docker have in common. */
+const NO_ANSWER: ReadonlySet<ErrorCode> = new Set(['connection-lost', 'timeout']);
+const SSH_PROBE_MS = 5000;
+
+const isNoAnswer = (error: unknown): boolean => error instanceof RaftyardError && NO_ANSWER.has(error.code);
+
+/** An SSH connection outlives its host until the keepalive ends it, and a command may also wait for a new connection. */
+async function isSilent(connection: HostConnection): Promise<boolean> {
+  const failsToAnswer = connection.exec(['true'], { timeoutMs: SSH_PROBE_MS }).then(() => false, isNoAnswer);
+  return await Promise.race([failsToAnswer, setTimeout(SSH_PROBE_MS, true, { ref: false })]);
+}
+
+/** Throws the error of a request to Docker, or `host-unreachable` if the host does not answer anything else either. */
+async function blameHostOrDocker(connection: HostConnection, error: unknown): Promise<never> {
+  const isHostLost = isNoAnswer(error) && (await isSilent(connection));
+  if (!isHostLost) throw error;
+  throw new RaftyardError('host-unreachable', msg`SSH does not respond`, {
+    host: connection.host.name,
+    retryable: true,
+    cause: error,
+  });
+}
+
 /** Returns a reader for the container of a node. It reads the log once after each exit. */
 export function containerReader(
   { id, data }: Topology,
@@ -70,7 +96,8 @@ export function containerReader(
 ) {
   let explained: { readonly key: string; readonly cause: LogCause | undefined } | undefined;
   return async (connection: HostConnection): Promise<ObservedContainer> => {
-    const found = containerOf(await list(connection), id, { ...node, ...connection.host.unmanaged });
+    const listed = await list(connection).catch((error: unknown) => blameHostOrDocker(connection, error));
+    const found = containerOf(listed, id, { ...node, ...connection.host.unmanaged });
     // Another tool may have recreated it under another name.
     if (found === undefined && connection.host.unmanaged !== undefined) return {};
     const docker = await connection.docker();
