@@ -17,6 +17,7 @@ import { WelcomeDialogs } from '../features/welcome/index.js';
 import { usePageDialog } from '../stores/pages.js';
 import { useUi } from '../stores/ui.js';
 import { AllowAddressDialog } from '../ui/container/AllowAddressDialog.js';
+import { RedeployDialog } from '../ui/container/RedeployDialog.js';
 import { MaintenanceDialog } from '../ui/MaintenanceForm.js';
 import { NodeActionDialog } from '../ui/NodeActionDialog.js';
 import { FileChangedDialog } from './FileChangedDialog.js';
@@ -31,6 +32,7 @@ export function Dialogs() {
   const changing = usePageDialog('instances');
   const starting = usePageDialog('start-container');
   const allowing = usePageDialog('allow-address');
+  const explainsRedeploy = usePageDialog('redeploy') !== null;
   return (
     <>
       <WelcomeDialogs />
@@ -45,6 +47,7 @@ export function Dialogs() {
       {changing !== null && <ChangeInstances {...changing} />}
       {starting !== null && <StartContainerDialog {...starting} />}
       {allowing !== null && <AllowAddressDialog port={allowing.port} />}
+      {explainsRedeploy && <RedeployDialog />}
       <DoctorDialogs />
       <PullDialogs />
       <DestroyDialog />

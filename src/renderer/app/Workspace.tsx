@@ -25,6 +25,7 @@ export function Workspace() {
   const view = useUi((state) => state.view);
   const document = useDocument((state) => state.key);
   const name = isUsable(view, useAllOffers()) ? VIEW_NAMES[view] : MANAGE;
+  const ContainerLog = useParts((parts) => parts['container-log']);
   const shown = useRef(view);
   useEffect(() => {
     if (shown.current !== view) focusPage();
@@ -39,6 +40,7 @@ export function Workspace() {
       <main className={styles.main} aria-label={say(name.label)}>
         <Page key={document} view={view} />
       </main>
+      {ContainerLog && <ContainerLog />}
     </div>
   );
 }

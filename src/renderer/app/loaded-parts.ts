@@ -3,6 +3,6 @@ import type { ComponentType } from 'react';
 import { create } from 'zustand';
 import type { View } from '../stores/ui.js';
 
-export type Part = View | 'workspace' | 'dialogs';
+export type Part = View | 'workspace' | 'dialogs' | 'container-log';
 
 export const useParts = create<Partial<Record<Part, ComponentType>>>(() => ({}));

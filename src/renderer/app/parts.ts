@@ -12,6 +12,7 @@ const LOADERS: Readonly<Record<Part, () => Promise<ComponentType>>> = {
   workspace: async () => (await import('./Workspace.js')).Workspace,
   topology: async () => (await import('../features/topology/index.js')).TopologyView,
   overview: async () => (await import('../features/overview/index.js')).OverviewView,
+  'container-log': async () => (await import('../features/logs/ContainerLog.js')).ContainerLog,
   plan: async () => (await import('../features/plan/index.js')).PlanPage,
   services: async () => (await import('../features/services/index.js')).ServicesView,
   kv: async () => (await import('../features/kv/index.js')).KvView,

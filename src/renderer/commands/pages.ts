@@ -73,13 +73,13 @@ export const lookUpName = (): void => openServicesTab('look-up');
 
 /** Shows the log of a node; without one, the merged logs of all nodes. */
 export function showLog(node?: string): void {
-  usePages.setState({ logNodes: node === undefined ? [] : [node], logContainer: null });
+  usePages.setState({ logNodes: node === undefined ? [] : [node] });
   open('logs');
 }
 
+/** Shows the log of a container below the current page. */
 export function showContainerLog(host: string, name: string): void {
   usePages.setState({ logContainer: { host, name } });
-  open('logs');
 }
 
 /** Repeats the host checks of a plan with new logins, and shows the results. */

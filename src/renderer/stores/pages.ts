@@ -41,7 +41,7 @@ interface PagesStore {
   readonly accessTab: 'applications' | 'keys';
   /** Nodes whose logs are merged; empty: all. */
   readonly logNodes: readonly string[];
-  /** The container whose log is shown instead, until the user leaves the page. */
+  /** The container whose log is shown below the page, until the user leaves the page. */
   readonly logContainer: { readonly host: string; readonly name: string } | null;
 }
 
@@ -70,8 +70,7 @@ function followSelection(): void {
 followSelection();
 useUi.subscribe((state, before) => {
   if (state.selection !== before.selection) followSelection();
-  if (state.view !== before.view) usePages.setState({ request: null });
-  if (before.view === 'logs' && state.view !== 'logs') usePages.setState({ logContainer: null });
+  if (state.view !== before.view) usePages.setState({ request: null, logContainer: null });
 });
 
 useDocument.subscribe((state, before) => {

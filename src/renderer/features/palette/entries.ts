@@ -1,7 +1,13 @@
 /** Everything that the palette can find, besides keys. */
 import { appEntries, clusterActions, pageEntries } from './actions.js';
 import { itemActions } from './item-actions.js';
-import { ownSettingEntries, serviceEntries, settingEntries, topologyEntries } from './items.js';
+import {
+  ownSettingEntries,
+  redeployEntries,
+  serviceEntries,
+  settingEntries,
+  topologyEntries,
+} from './items.js';
 import { pullEntries } from './pull.js';
 import type { Entry } from './search.js';
 
@@ -10,6 +16,7 @@ export const fixedEntries = (open: boolean): readonly Entry[] =>
   open
     ? [
         ...clusterActions(),
+        ...redeployEntries(),
         ...appEntries(),
         ...pullEntries(),
         ...pageEntries(),

@@ -6,6 +6,7 @@ import { loadLanguage, type Message, msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
 import { closeDialog, useUi } from '../../stores/ui.js';
+import { useContainerMatches } from './containers.js';
 import { entriesFor, fixedEntries } from './entries.js';
 import { useKeys } from './keys.js';
 import styles from './palette.module.css';
@@ -17,11 +18,12 @@ const GROUPS: Readonly<Record<Group, Message>> = {
   node: msg`Nodes`,
   host: msg`Hosts`,
   service: msg`Services`,
+  container: msg`Containers`,
   key: msg`Keys{#kv}`,
   setting: msg`Settings`,
 };
 
-/** The command palette: finds actions, pages, settings, nodes, services and keys, in both languages. */
+/** The command palette: finds actions, pages, settings, nodes, services, containers and keys, in both languages. */
 export function Palette() {
   return useUi((state) => state.dialog?.kind === 'palette') ? <PaletteDialog /> : null;
 }
@@ -55,8 +57,8 @@ function PaletteDialog() {
   const [moved, setMoved] = useState<number | null>(null);
   const [opener] = useState(() => document.activeElement);
   const keys = useKeys(query);
-  // Keys arrive late, so they come last and move no other entry.
-  const found = [...useMatches(query), ...keys.entries];
+  // Containers and keys arrive late, so they come last.
+  const found = [...useMatches(query), ...useContainerMatches(query), ...keys.entries];
   const usable = found.findIndex(({ unavailable }) => unavailable === undefined);
   const active = Math.min(moved ?? Math.max(usable, 0), found.length - 1);
   useEffect(() => document.getElementById(optionId(active))?.scrollIntoView({ block: 'nearest' }), [active]);

@@ -9,6 +9,7 @@ import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
 import { drawnDraft } from '../../stores/members.js';
 import { useUi } from '../../stores/ui.js';
+import { action } from './action.js';
 import type { Entry } from './search.js';
 
 const ui = () => useUi.getState();
@@ -172,6 +173,12 @@ export function serviceEntries(): readonly Entry[] {
       run: () => openApplication(name),
     })),
   ];
+}
+
+export function redeployEntries(): readonly Entry[] {
+  const explain = (): void => ui().openDialog({ kind: 'redeploy' });
+  const synonyms = msg`ship release update image rolling deploy zero downtime{#synonyms}`;
+  return offers().agents ? [action(msg`Redeploy a service…`, explain, synonyms)] : [];
 }
 
 export const keyEntry = (key: string, datacenter: string): Entry => ({

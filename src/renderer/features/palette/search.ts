@@ -3,7 +3,7 @@ import type { LucideIcon } from 'lucide-react';
 import { groupBy } from '../../../shared/group-by.js';
 import { format, msg, type Text } from '../../../shared/text/index.js';
 
-export type Group = 'action' | 'page' | 'node' | 'host' | 'service' | 'key' | 'setting';
+export type Group = 'action' | 'page' | 'node' | 'host' | 'service' | 'container' | 'key' | 'setting';
 
 export interface Entry {
   readonly group: Group;

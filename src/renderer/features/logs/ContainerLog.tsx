@@ -1,0 +1,63 @@
+import { Button } from '@mantine/core';
+import { Play, X } from 'lucide-react';
+import { useEffect, useRef, useState } from 'react';
+import { msg } from '../../../shared/text/index.js';
+import { startContainer } from '../../commands/start-container.js';
+import { useSay } from '../../i18n/index.js';
+import { usePages } from '../../stores/pages.js';
+import { useClusterWorkloads } from '../../stores/workloads.js';
+import { IconButton } from '../../ui/buttons.js';
+import { LogPane } from './LogPane.js';
+import styles from './logs.module.css';
+
+/** Shows the log of a container in a drawer below the page. */
+export function ContainerLog() {
+  const container = usePages((state) => state.logContainer);
+  return container && <Drawer key={`${container.host}/${container.name}`} {...container} />;
+}
+
+function Drawer({ host, name }: { readonly host: string; readonly name: string }) {
+  const say = useSay();
+  const drawer = useRef<HTMLElement>(null);
+  const [opener] = useState(() => document.activeElement);
+  useEffect(() => drawer.current?.focus(), []);
+  const workloads = useClusterWorkloads().find((place) => place.host === host)?.workloads;
+  const { crash, listed } = workloads?.find(({ container }) => container === name) ?? {};
+  const canStart = crash !== undefined && !crash.restarting;
+  const title = msg`Log of ${name} on ${host}`;
+  const close = (): void => {
+    usePages.setState({ logContainer: null });
+    if (opener instanceof HTMLElement) opener.focus();
+  };
+  return (
+    <section
+      ref={drawer}
+      className={styles.drawer}
+      tabIndex={-1}
+      aria-label={say(title)}
+      onKeyDown={({ key }) => key === 'Escape' && close()}
+      data-testid="container-log"
+    >
+      <header>
+        <strong className="truncate">{say(title)}</strong>
+        <span className="mono muted truncate">{listed?.image}</span>
+        {canStart && (
+          <Button
+            size="compact-xs"
+            leftSection={<Play size={12} aria-hidden />}
+            aria-label={say(msg`Start ${name}`)}
+            onClick={() => void startContainer({ host, id: crash.id, name })}
+            data-testid="log-start"
+          >
+            {say(msg`Start`)}
+          </Button>
+        )}
+        <IconButton label={msg`Close`} onClick={close} data-testid="close-log">
+          <X size={16} />
+        </IconButton>
+      </header>
+      {/* The stream ends with the container, so a start needs a new one. */}
+      <LogPane key={String(canStart)} kind="container" sources={[{ within: host, name }]} title={title} />
+    </section>
+  );
+}
