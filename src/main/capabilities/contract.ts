@@ -58,6 +58,7 @@ export interface FoundFile {
 export interface LabeledContainers {
   readonly failed: readonly FailedContainer[];
   readonly started: NonNullable<HostSurvey['startedInstances']>;
+  readonly crashedWorkers: NonNullable<HostSurvey['crashedWorkers']>;
 }
 
 export interface HealthCheck {
@@ -69,7 +70,7 @@ export interface HealthCheck {
     isEnabled(topology: Topology): boolean;
     read(topology: Topology, connection: HostConnection, run: RunScript): Promise<Reading<ContainerDns>>;
   };
-  /** Returns the labeled containers among those listed that crashed or cannot be registered, and the instances of the others. */
+  /** Returns the labeled containers among those listed that crashed or cannot be registered, the instances of the others, and crashed workers. */
   failedContainers?(
     topology: Topology,
     node: NodeLocation,

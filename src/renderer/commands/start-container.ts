@@ -9,7 +9,7 @@ import { notify, notifyError } from './notify.js';
 export type StartStep =
   | { readonly at: 'starting' }
   | { readonly at: 'asking'; readonly rivals: readonly Rival[] }
-  | { readonly at: 'waiting'; readonly wasRunning: boolean }
+  | { readonly at: 'waiting'; readonly wasRunning: boolean; readonly isWorker: boolean }
   | { readonly at: 'done'; readonly wasRunning: boolean; readonly answer: NameAnswer }
   | { readonly at: 'failed'; readonly error: ErrorEnvelope };
 
@@ -32,7 +32,7 @@ export function closeStart({ task, step }: StartDialog): void {
   closeDialog();
 }
 
-/** @param confirmed the other instances that the user has seen */
+/** @param confirmed the reasons to ask that the user has seen */
 export async function startContainer(
   target: ContainerTarget,
   confirmed: readonly Rival[] = [],
@@ -59,8 +59,8 @@ export async function startContainer(
       return;
     }
     const wasRunning = result.state === 'already-running';
-    refreshHostContainers();
-    show({ at: 'waiting', wasRunning });
+    refreshHostContainers(target.host);
+    show({ at: 'waiting', wasRunning, isWorker: confirmed.some(({ kind }) => kind === 'worker') });
     const answer = await call('live:await-container', { task: newTask('await-container'), ...target });
     if (!show({ at: 'done', wasRunning, answer }))
       notify(answer.message, answer.state === 'answers' ? 'done' : 'warning');
@@ -69,6 +69,6 @@ export async function startContainer(
     if (!show({ at: 'failed', error })) notifyError(cause);
     else if (error.code === 'cancelled') closeDialog();
   } finally {
-    refreshHostContainers();
+    refreshHostContainers(target.host);
   }
 }

@@ -2,7 +2,8 @@
 import { useEffect } from 'react';
 import { create } from 'zustand';
 import { useShallow } from 'zustand/shallow';
-import type { HostContainers } from '../../shared/capabilities/registrar/live/containers.js';
+import { knownCrashesAt, type SeenContainers } from '../../shared/capabilities/registrar/live/crashes.js';
+import { groupBy } from '../../shared/group-by.js';
 import { isNewNode } from '../../shared/live/deployed.js';
 import type { LiveNode } from '../../shared/live/types.js';
 import { allNodes } from '../../shared/topology/index.js';
@@ -12,9 +13,11 @@ import { useDocument } from './document.js';
 import { useLive } from './live.js';
 import { isInView, useTabs } from './tabs.js';
 
-export type Listing = HostContainers | 'failed';
+export type Listing = SeenContainers | 'failed';
 
 const POLL_MS = 10_000;
+/** A read inspects every container of a host, so unchanged hosts are read less often if there are many. */
+const POLL_PER_HOST_MS = 250;
 /** While the user pans, hosts come into view one after another. */
 const SETTLE_MS = 300;
 /** A flapping check must not cause reads back to back. */
@@ -26,9 +29,12 @@ export const useListings = create<{ readonly listings: ReadonlyMap<string, Listi
 
 /** The number of components that want each host. */
 const users = new Map<string, number>();
-let timer: ReturnType<typeof setTimeout> | undefined;
+/** `sweep` makes all hosts due. */
+const isScheduled = { read: false, sweep: false };
 let reading: 'no' | 'yes' | 'outdated' = 'no';
-let last = { endedAt: Number.NEGATIVE_INFINITY, facts: '' };
+let endedAt = Number.NEGATIVE_INFINITY;
+/** The facts of each host when its last read began. A host is read if they have changed, or are absent. */
+const factsAtRead = new Map<string, string>();
 /** Changes whenever the listings are dropped, so that an answer from before is dropped too. */
 let generation = 0;
 let unfollow: (() => void) | undefined;
@@ -48,76 +54,118 @@ function wantedNodes(): Map<string, LiveNode> {
   );
 }
 
-/** Returns what the live state says about the wanted hosts. When it changes, their containers probably have. */
-function liveFacts(nodes = wantedNodes()): string {
-  const { services = [], problems = [] } = useLive.getState().liveState ?? {};
+/** Returns what the live state says about each of these hosts. When it changes, the host's containers probably have. */
+function liveFacts(nodes: ReadonlyMap<string, LiveNode>): Map<string, string> {
+  const { services = [], problems = [], crashedWorkers = [] } = useLive.getState().liveState ?? {};
   const names = new Set([...nodes.values()].map(({ name }) => name));
-  return JSON.stringify([
-    [...nodes.values()].map(({ name, status, container }) => [name, status, container]),
-    services.flatMap(({ instances }) =>
-      instances.flatMap(({ node, id, checks, maintenance }) =>
-        names.has(node) ? [[node, id, maintenance, checks.map(({ status }) => status)]] : [],
-      ),
-    ),
-    problems.flatMap(({ host = '', code, container }) => (nodes.has(host) ? [[host, code, container]] : [])),
-  ]);
+  const instances = services.flatMap((service) => service.instances.filter(({ node }) => names.has(node)));
+  const instancesOn = groupBy(instances, ({ node }) => node);
+  const problemsOn = groupBy(problems, ({ host = '' }) => host);
+  const workersOn = groupBy(crashedWorkers, ({ node }) => node);
+  const factsOf = (host: string, { name, status, container }: LiveNode) => [
+    [name, status, container],
+    instancesOn
+      .get(name)
+      ?.map(({ id, maintenance, checks }) => [id, maintenance, checks.map((check) => check.status)]),
+    problemsOn.get(host)?.map((problem) => [problem.code, problem.container]),
+    workersOn.get(name),
+  ];
+  return new Map([...nodes].map(([host, node]) => [host, JSON.stringify(factsOf(host, node))]));
 }
 
-/** Replaces all listings. One that has not changed keeps its identity, so that its components do not render again. */
-function store(hosts: Iterable<string>, read: readonly HostContainers[]): void {
+/** Keeps only the listings of these hosts. One that has not changed keeps its identity, so that its components do not render again. */
+function store(hosts: readonly string[], read: ReadonlyMap<string, Listing> = new Map()): void {
   const before = useListings.getState().listings;
-  const found = new Map(read.map((one) => [one.host, one]));
-  const listings = [...hosts].map((host): [string, Listing] => {
-    const [now, old] = [found.get(host), before.get(host)];
-    if (now === undefined || now.registrar === 'unknown') return [host, 'failed'];
-    return [host, old !== undefined && JSON.stringify(old) === JSON.stringify(now) ? old : now];
-  });
-  useListings.setState({ listings: new Map(listings) });
+  const listings = new Map<string, Listing>();
+  for (const host of hosts) {
+    const [now, old] = [read.get(host), before.get(host)];
+    const isUnchanged = now === undefined || JSON.stringify(old) === JSON.stringify(now);
+    const listing = isUnchanged ? old : now;
+    if (listing !== undefined) listings.set(host, listing);
+  }
+  for (const host of factsAtRead.keys()) if (!listings.has(host)) factsAtRead.delete(host);
+  useListings.setState({ listings });
 }
 
-function readIn(ms: number): void {
-  clearTimeout(timer);
-  timer = setTimeout(() => void poll(), ms);
+async function readHosts(
+  due: readonly string[],
+  nodes: ReadonlyMap<string, LiveNode>,
+): Promise<Map<string, Listing>> {
+  const { liveState } = useLive.getState();
+  // The live view already knows that Docker cannot be queried on the others.
+  const hosts = due.filter((host) => nodes.get(host)?.container !== null);
+  const answer = hosts.length === 0 ? null : await call('live:containers', { hosts }).catch(() => null);
+  const listings = new Map<string, Listing>(due.map((host) => [host, 'failed']));
+  for (const listing of answer?.hosts ?? [])
+    if (listing.registrar !== 'unknown' && liveState !== null)
+      listings.set(listing.host, { ...listing, knownCrashes: knownCrashesAt(liveState, listing) });
+  return listings;
 }
 
 async function poll(): Promise<void> {
   if (users.size === 0) {
     unfollow?.();
     unfollow = undefined;
-    return store([], []);
+    return store([]);
   }
   if (!isInView()) return;
   const [nodes, began] = [wantedNodes(), generation];
-  // The live view already knows that Docker cannot be queried on the others.
-  const hosts = [...nodes].flatMap(([host, { container }]) => (container === null ? [] : host));
-  last = { ...last, facts: liveFacts(nodes) };
+  const due = new Map([...liveFacts(nodes)].filter(([host, facts]) => factsAtRead.get(host) !== facts));
+  for (const [host, facts] of due) factsAtRead.set(host, facts);
   reading = 'yes';
-  const answer = hosts.length === 0 ? null : await call('live:containers', { hosts }).catch(() => null);
-  if (began === generation) store(nodes.keys(), answer?.hosts ?? []);
-  last = { ...last, endedAt: performance.now() };
-  readIn(reading === 'yes' ? POLL_MS : SETTLE_MS);
+  const read = await readHosts([...due.keys()], nodes);
+  if (began === generation) store([...nodes.keys()], read);
+  else factsAtRead.clear();
+  endedAt = performance.now();
+  const isOutdated = reading !== 'yes';
   reading = 'no';
+  if (isOutdated) readSoon();
+  if (!isScheduled.sweep) setTimeout(readAll, Math.max(POLL_MS, nodes.size * POLL_PER_HOST_MS));
+  isScheduled.sweep = true;
 }
 
-/** Reads the wanted hosts soon, because their containers have changed. */
-export function refreshHostContainers(): void {
-  if (reading === 'no') readIn(Math.max(SETTLE_MS, last.endedAt + REST_MS - performance.now()));
-  else reading = 'outdated';
+function readIn(ms: number): void {
+  if (reading !== 'no') {
+    reading = 'outdated';
+    return;
+  }
+  // Changes in quick succession must not postpone the read.
+  if (isScheduled.read) return;
+  isScheduled.read = true;
+  setTimeout(() => {
+    isScheduled.read = false;
+    void poll();
+  }, ms);
+}
+
+const readSoon = (): void => readIn(Math.max(SETTLE_MS, endedAt + REST_MS - performance.now()));
+
+function readAll(): void {
+  isScheduled.sweep = false;
+  factsAtRead.clear();
+  readIn(0);
+}
+
+/** Reads a host soon, or else all wanted hosts, because their containers have changed. */
+export function refreshHostContainers(host?: string): void {
+  if (host === undefined) factsAtRead.clear();
+  else factsAtRead.delete(host);
+  readSoon();
 }
 
 /** Follows what decides when to read. Returns the function that ends this. */
 function follow(): () => void {
+  let facts = '';
   const stopLive = useLive.subscribe(({ watching, liveState }, before) => {
     if (liveState === before.liveState && watching === before.watching) return;
     if (!watching || liveState === null) {
       generation += 1;
-      store([], []);
+      store([]);
     }
     if (users.size === 0 || !isInView()) return;
-    const facts = liveFacts();
-    if (facts === last.facts) return;
-    last = { ...last, facts };
-    refreshHostContainers();
+    const now = JSON.stringify([...liveFacts(wantedNodes())]);
+    if (now !== facts) readSoon();
+    facts = now;
   });
   let wasInView = isInView();
   const onVisibility = (): void => {
@@ -138,7 +186,7 @@ export function wantContainers(host: string): () => void {
   unfollow ??= follow();
   const isNew = !users.has(host);
   users.set(host, (users.get(host) ?? 0) + 1);
-  if (isNew && !useListings.getState().listings.has(host)) refreshHostContainers();
+  if (isNew && !useListings.getState().listings.has(host)) readSoon();
   return () => {
     const others = (users.get(host) ?? 1) - 1;
     if (others === 0) users.delete(host);

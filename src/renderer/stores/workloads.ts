@@ -1,5 +1,6 @@
 /** What runs on each host of the open document's cluster. */
 import { useMemo } from 'react';
+import type { SeenContainers } from '../../shared/capabilities/registrar/live/crashes.js';
 import {
   catalogState,
   type Workload,
@@ -75,5 +76,21 @@ export function useClusterWorkloads(isAsked = false): readonly HostWorkloads[] {
   return useMemo(
     () => clusterWorkloads({ topology, liveState, watching, listings }),
     [topology, liveState, watching, listings],
+  );
+}
+
+/** Returns what runs on one node, without the services that only the document has. */
+export function useNodeWorkloads(
+  datacenter: string,
+  node: string,
+  listing?: SeenContainers,
+): readonly Workload[] {
+  const liveState = useLive((state) => state.liveState);
+  const isOutdated = useLive(
+    (state) => catalogState(state.liveState, datacenter, state.watching) !== 'current',
+  );
+  return useMemo(
+    () => workloadsOf({ liveState, datacenter, node, declared: NONE, listing, isOutdated }),
+    [liveState, datacenter, node, listing, isOutdated],
   );
 }

@@ -1,5 +1,7 @@
 /** The cluster's health in a few words. */
 
+import type { SeenContainers } from '../../shared/capabilities/registrar/live/crashes.js';
+import { crashCount } from '../../shared/capabilities/registrar/live/workloads.js';
 import type { ProblemRow } from '../../shared/doctor/overview.js';
 import {
   clusterPresence,
@@ -7,11 +9,13 @@ import {
   type LastObservation,
   type LiveProblemCode,
 } from '../../shared/live/index.js';
+import { serviceKey } from '../../shared/live/names/key.js';
 import { isUnread } from '../../shared/live/outline.js';
 import { isHealthUnknown } from '../../shared/live/status.js';
 import { type Message, msg, namesOr, plural } from '../../shared/text/index.js';
 import { type Say, useSay, useTime } from '../i18n/index.js';
 import { offers } from '../stores/connection.js';
+import { useListings } from '../stores/host-containers.js';
 import { useLive } from '../stores/live.js';
 import { machineOf } from '../stores/machines.js';
 import { diagnosisOf, isDeploying } from '../stores/problems.js';
@@ -36,6 +40,23 @@ const NOT_DEPLOYED: ReadonlySet<LiveProblemCode> = new Set([
   'node-missing',
   'stale',
 ]);
+
+/** What fails among the applications. */
+interface Failures {
+  readonly down: readonly Message[];
+  readonly crashed: readonly Message[];
+}
+
+/** A service that is down counts also if its row is that of its cause, such as a lost host. */
+function failuresOf(rows: readonly ProblemRow[], crashed: number): Failures {
+  const outages = rows.flatMap(({ problems }) => problems.filter(({ code }) => code === 'name-down'));
+  const down = new Set(outages.map(serviceKey)).size;
+  return {
+    down: down === 0 ? [] : [plural(down, msg`1 service down`, msg`${down} services down`)],
+    crashed:
+      crashed === 0 ? [] : [plural(crashed, msg`1 container failed`, msg`${crashed} containers failed`)],
+  };
+}
 
 /** Returns what is wrong in a few words, for an error that leaves the cluster with its leader and its members. */
 function errorHeadline({ code, problems: [first] }: ProblemRow): Message {
@@ -82,13 +103,15 @@ function errorHeadline({ code, problems: [first] }: ProblemRow): Message {
 
 /**
  * Returns the cluster's most severe state; it is healthy only if *Problems* has no error. Pending changes and the health checks of
- * applications do not count, but services without a healthy instance are counted beside it.
+ * applications do not count, but services that are down are counted before it, and so are crashed containers beside it.
  * @param time formats a time
+ * @param listings the hosts that other components have read; the count of crashes then agrees with what they show
  */
 export function healthOf(
   live: LastObservation & { readonly watching: boolean },
   say: Say,
   time: (at: string) => string,
+  listings: readonly SeenContainers[] = [],
 ): Health {
   const { liveState, watching } = live;
   // An absent cluster is a current result, not stale data.
@@ -123,30 +146,48 @@ export function healthOf(
   const asOf = say(msg`as of ${time(liveState.asOf)}`);
   if (liveState.connection?.identity?.match === 'other')
     return { tone: 'bad', text: say(msg`Different cluster`), asOf };
-  const unknown: Health = { tone: 'muted', text: say(msg`Health unknown`), asOf };
+  const { down, crashed } = failuresOf(problems, crashCount(liveState, listings));
+  const joined = (...parts: readonly Message[]): string => parts.map((part) => say(part)).join(' · ');
+  const [mainFailure] = [...down, ...crashed];
+  const withFailures = (fault: Message, tone: Tone = 'warn'): Health => ({
+    tone,
+    text: joined(...down, fault, ...crashed),
+    asOf,
+  });
+  // A catalog that cannot be read proves no outage.
+  const unknown: Health = {
+    tone: crashed.length > 0 ? 'warn' : 'muted',
+    text: joined(msg`Health unknown`, ...crashed),
+    asOf,
+  };
   if (isHealthUnknown(liveState)) return unknown;
   const alive = nodes.filter((node) => node.status === 'alive' && node.container !== 'exited').length;
   const muted = new Set(liveState.problems.flatMap(({ code, node }) => (code === 'node-muted' ? node : [])));
   const leaders = datacenters.map((dc) => dc.leader);
-  if (leaders.includes(null) || problems.some(({ code }) => code === 'quorum-lost'))
-    return { tone: 'bad', text: say(msg`No leader · writes have stopped`), asOf };
-  if (alive < nodes.filter(({ name, status }) => status === 'alive' || !muted.has(name)).length)
-    return { tone: 'warn', text: say(msg`Degraded · ${alive} of ${nodes.length} alive`), asOf };
+  const isLeaderless = leaders.includes(null) || problems.some(({ code }) => code === 'quorum-lost');
+  if (isLeaderless) {
+    const health = withFailures(msg`No leader · writes have stopped`, 'bad');
+    return { ...health, short: say(msg`No leader · writes have stopped`) };
+  }
+  const expected = nodes.filter(({ name, status }) => status === 'alive' || !muted.has(name)).length;
+  if (alive < expected) return withFailures(msg`Degraded · ${alive} of ${nodes.length} alive`);
   const old = datacenters.find((dc) => dc.staleSince !== null);
-  if (old !== undefined) return { tone: 'warn', text: say(msg`No response from ${old.name}`), asOf };
+  if (old !== undefined) return withFailures(msg`No response from ${old.name}`);
   const cut = liveState.wan.find(({ state }) => state === 'cut');
   if (cut !== undefined && problems.some(({ code }) => code === 'wan-cut'))
-    return { tone: 'warn', text: say(msg`Disconnected · ${cut.a} and ${cut.b}`), asOf };
+    return withFailures(msg`Disconnected · ${cut.a} and ${cut.b}`);
   const error = problems.find(({ severity, code }) => severity === 'error' && !UNREAD.has(code));
-  if (error !== undefined) return { tone: 'warn', text: say(errorHeadline(error)), asOf };
+  if (error !== undefined) return withFailures(errorHeadline(error));
   if (liveState.problems.some(({ code }) => UNREAD.has(code))) return unknown;
-  const down = problems.filter(({ serviceDown }) => serviceDown).length;
-  if (down > 0) {
-    const short = plural(down, msg`1 service down`, msg`${down} services down`);
-    return { tone: 'warn', text: say(msg`${short} · Consul is healthy`), short: say(short), asOf };
-  }
-  const hosts = liveState.problems.flatMap((one) =>
-    one.code === 'host-unreachable' && !pending.includes(one) ? [one.host ?? ''] : [],
+  if (mainFailure !== undefined)
+    return {
+      tone: 'warn',
+      text: joined(...down, ...crashed, msg`Consul is healthy`),
+      short: say(mainFailure),
+      asOf,
+    };
+  const hosts = liveState.problems.flatMap((problem) =>
+    problem.code === 'host-unreachable' && !pending.includes(problem) ? [problem.host ?? ''] : [],
   );
   if (hosts.length > 0) {
     const names = namesOr(hosts, msg`${hosts.length} hosts`);
@@ -160,6 +201,9 @@ export function healthOf(
 /** Returns the health of the open document's cluster. */
 export function useHealth(): Health {
   const say = useSay();
-  const health = healthOf(useLive(), say, useTime());
+  const listings = [...useListings((state) => state.listings).values()].filter(
+    (listing) => listing !== 'failed',
+  );
+  const health = healthOf(useLive(), say, useTime(), listings);
   return useRun(isDeploying) ? { tone: 'accent', text: say(msg`deploying…`) } : health;
 }

@@ -82,6 +82,7 @@ export function* liveStateSteps(
     servers.flatMap(({ self }) => lastKnown(self)?.domain ?? []),
   );
   const verdicts = [...knownVerdicts(evidence).values()];
+  const crashedWorkers = evidence.survey.hosts.flatMap((host) => host.crashedWorkers ?? []);
   const liveState: LiveState = {
     ...(connection === undefined ? {} : { connection }),
     cluster: evidence.name,
@@ -98,6 +99,7 @@ export function* liveStateSteps(
     services,
     ...(verdicts.length > 0 && { verdicts }),
     problems,
+    ...(crashedWorkers.length > 0 && { crashedWorkers }),
     ...(domain !== undefined && { domain }),
     ...(optInHosts.length > 0 && { optInHosts }),
   };

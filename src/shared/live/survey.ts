@@ -24,7 +24,7 @@ import {
 } from './fields.js';
 import { checkStatus, MAX_NODES, MAX_SERVERS } from './observations.js';
 import { REMEDIES } from './remedies.js';
-import type { LiveProblem, LiveProblemCode, ServerSet } from './types.js';
+import type { CrashedWorker, LiveProblem, LiveProblemCode, ServerSet } from './types.js';
 
 /** Why an agent fails to start or join, as diagnosed from its log. */
 export type Cause = Pick<LiveProblem, 'message' | 'hint'>;
@@ -254,6 +254,19 @@ const failedContainer = z.object({
 });
 export type FailedContainer = z.output<typeof failedContainer>;
 
+const crashedWorker = schemaOf<CrashedWorker>()(
+  z.object({
+    datacenter: name,
+    node: name,
+    id: name,
+    name,
+    group: name,
+    exitCode: number.exactOptional(),
+    endedAt: time.exactOptional(),
+    restarting: z.literal(true).exactOptional(),
+  }),
+);
+
 /** A service, or a container with ports that belong to no service. */
 const publicService = z.object({
   service: name,
@@ -302,6 +315,8 @@ const host = z.object({
   failedContainers: reading(list(failedContainer, 1000)).optional(),
   /** The instances of the containers that run, and when those started. */
   startedInstances: list(z.object({ id: name, service: name, at: time }), 100_000).optional(),
+  /** Read with `failedContainers`, and absent if that read has failed. */
+  crashedWorkers: list(crashedWorker, 1000).optional(),
   /** Only in the reports of release 652b9840. */
   lostServices: reading(names).optional(),
   /** What the health check of each capability found. */

@@ -248,6 +248,14 @@ export interface CrashedContainer {
   readonly services: readonly string[];
 }
 
+/** A container without a label that has crashed. It is no problem of the cluster, so `status` ignores it. */
+export interface CrashedWorker extends Omit<CrashedContainer, 'services'> {
+  readonly datacenter: string;
+  readonly node: string;
+  /** Its Compose project and service, or else its name. */
+  readonly group: string;
+}
+
 export interface LiveProblem {
   readonly code: LiveProblemCode;
   readonly severity: ProblemSeverity;
@@ -336,6 +344,8 @@ export interface LiveState {
   /** Of the services that have an instance that does not pass; absent if there are none. */
   readonly verdicts?: readonly NameVerdict[];
   readonly problems: readonly LiveProblem[];
+  /** Absent if there are none. */
+  readonly crashedWorkers?: readonly CrashedWorker[];
   /** The DNS domain; absent until an agent has reported it. */
   readonly domain?: string;
   readonly optInHosts?: readonly OptInHost[];

@@ -3,10 +3,8 @@ import { mapContainers } from '../../../src/shared/capabilities/registrar/labels
 import { remarksOn } from '../../../src/shared/capabilities/registrar/labels/remarks.js';
 import type { TaggedServices } from '../../../src/shared/capabilities/registrar/labels/traefik-remarks.js';
 import type { InspectedContainer } from '../../../src/shared/capabilities/registrar/labels/types.js';
-import {
-  failuresFirst,
-  type ListedContainer,
-} from '../../../src/shared/capabilities/registrar/live/containers.js';
+import type { ListedContainer } from '../../../src/shared/capabilities/registrar/live/containers.js';
+import { failuresFirst } from '../../../src/shared/capabilities/registrar/live/order.js';
 import { english, msg } from '../../../src/shared/text/index.js';
 import { container, type Run } from './container.js';
 import { ADAPTED, BALANCER, EXPLAINED, ROUTER, routed } from './traefik-cases.js';

@@ -62,7 +62,7 @@ function verdict({ labels = { SERVICE_NAME: 'db' }, requested = false, Id, Name,
       { all, inspected: [one], options, mappings: mapContainers([one], options) },
       status,
     );
-    return found === 'running' ? found : `${found.services} ${found.instances}`;
+    return typeof found === 'string' ? found : `${found.services} ${found.instances}`;
   } catch (error) {
     return english(toEnvelope(error).message);
   }
@@ -86,7 +86,8 @@ it.each<[string, Found, string]>([
     { Status: 'paused', Running: true, Paused: true, ExitCode: 0 },
     'the container db has not crashed',
   ],
-  ['has no label', { labels: {} }, 'the container db has not crashed'],
+  ['is a crashed worker', { labels: {} }, 'worker'],
+  ['is a stopped worker', { labels: {}, requested: true }, 'the container db has not crashed'],
   ['is Raftyard’s', { labels: { SERVICE_NAME: 'db', 'raftyard.cluster': 'a' } }, 'Raftyard manages db'],
   [
     'belongs to Swarm',
@@ -158,6 +159,8 @@ it.each<[string, Partial<HostContainers>, string]>([
   ['crashes again', { containers: [listed({ crash: { cause: 'failed', exitCode: 3 } })] }, 'ended'],
   ['finishes', { containers: [listed({ state: 'exited' })] }, 'ended'],
   ['has no service', { containers: [listed({ services: [] })] }, 'silent'],
+  ['is a worker', { containers: [listed({ services: [], worker: true })] }, 'answers'],
+  ['is a job', { containers: [listed({ state: 'exited', exitCode: 0, worker: true })] }, 'answers'],
   ['has no agent', serving({ status: 'unknown' }), 'unknown'],
   ['is not registered', serving({ status: 'unregistered' }), 'silent'],
   ['fails its check', serving({ status: 'critical' }), 'silent'],

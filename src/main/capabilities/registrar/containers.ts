@@ -3,6 +3,7 @@
 import type { ContainerInspectInfo } from 'dockerode';
 import PQueue from 'p-queue';
 import { mappingOptions } from '../../../shared/capabilities/registrar/desired/container.js';
+import { asRunning } from '../../../shared/capabilities/registrar/labels/as-running.js';
 import { isOnLocalBridge } from '../../../shared/capabilities/registrar/labels/bridges.js';
 import { mapContainers } from '../../../shared/capabilities/registrar/labels/mapping.js';
 import { namesOf } from '../../../shared/capabilities/registrar/labels/names.js';
@@ -13,7 +14,11 @@ import {
   type SwarmService,
   withSwarmMode,
 } from '../../../shared/capabilities/registrar/labels/swarm.js';
-import type { InspectedContainer } from '../../../shared/capabilities/registrar/labels/types.js';
+import type {
+  ContainerMapping,
+  HostOptions,
+  InspectedContainer,
+} from '../../../shared/capabilities/registrar/labels/types.js';
 import { ignoredVariables } from '../../../shared/capabilities/registrar/labels/variables.js';
 import type {
   HostContainers,
@@ -37,8 +42,9 @@ import { inTime, stopIfAborted } from '../../lib/wait.js';
 import { eachContainer } from '../../probes/container/each-container.js';
 import { readHostDns, unreadResolving } from '../dns/host-dns.js';
 import { resolvingOf } from '../dns/resolving.js';
-import { crashOf } from './crashes.js';
+import { composeNames, crashOf, isWorker } from './crashes.js';
 import { lastStatus, registrarHealth } from './health.js';
+import { withDigests } from './image-digests.js';
 import { readInterfaces } from './interfaces.js';
 import { type AgentView, listed, type Mapped, staleInstances } from './listing.js';
 import { type ExposedHost, exposureOf, HOSTS_AT_ONCE, withReach } from './reach.js';
@@ -95,6 +101,19 @@ export async function inspectContainers(
   return { all, inspected, options, mappings: mapContainers(inspected, options) };
 }
 
+/** Returns the instances that a labeled container would provide if it ran; undefined if it runs, or has none. */
+function definedBy(
+  { reasons }: ContainerMapping,
+  container: InspectedContainer,
+  options: HostOptions,
+): ListedContainer['defines'] {
+  const isIdle = reasons.some(({ code }) => code === 'not-running' || code === 'paused');
+  const services = isIdle
+    ? mapContainers([asRunning(container)], options).flatMap((mapping) => mapping.services)
+    : [];
+  return services.length === 0 ? undefined : services.map(({ ID, Name }) => ({ id: ID, name: Name }));
+}
+
 /** Returns the containers of {@link inspectContainers} with what a listing says about them. */
 export async function mappedContainers(
   topology: Topology,
@@ -119,17 +138,23 @@ export async function mappedContainers(
     : undefined;
   const remarks = remarksOn(inspected, mappings, options, catalog);
   return mappings.map((mapping, index) => {
-    const labels = all[index]?.Config.Labels ?? {};
-    const isOwn = mapping.name === agent || OWN_LABELS.some((label) => label in labels);
+    const [run, container] = [all[index], inspected[index]];
+    const isOwn = mapping.name === agent || OWN_LABELS.some((label) => label in (run?.Config.Labels ?? {}));
     return {
       ...mapping,
-      image: all[index]?.Config.Image ?? '',
-      state: all[index]?.State.Status ?? '',
-      run: all[index],
+      image: run?.Config.Image ?? '',
+      state: run?.State.Status ?? '',
+      run,
       remarks: remarks[index] ?? [],
-      names: inspected[index] === undefined ? [] : namesOf(inspected[index]),
-      ignoredVariables: inspected[index] === undefined ? [] : ignoredVariables(inspected[index], options),
-      ...defined({ project: labels['com.docker.compose.project'] }),
+      names: container === undefined ? [] : namesOf(container),
+      ignoredVariables: container === undefined ? [] : ignoredVariables(container, options),
+      ...(run && composeNames(run)),
+      ...defined({
+        imageId: run?.Image,
+        exitCode: run?.State.Status === 'exited' ? run.State.ExitCode : undefined,
+        defines: container && definedBy(mapping, container, options),
+      }),
+      ...(run && !isOwn && isWorker(mapping, run) && { worker: true as const }),
       ...(isOwn ? { own: true } : {}),
     };
   });
@@ -173,7 +198,7 @@ async function withResolving(
 }
 
 interface ReadOptions {
-  /** Selects containers, which are then listed without their reach. */
+  /** Selects containers, which are then listed without their reach and digests. */
   readonly isWanted?: (container: Named) => boolean;
   /** Leaves out `resolves`, and gives up on a slow host. */
   readonly isQuick?: boolean;
@@ -237,9 +262,13 @@ export async function readHosts(
       try {
         const read = withHost(host, context, async (connection) => {
           const { inspected, ...found } = await onHost(topology, located, connection, options);
-          const exposure =
-            isWanted === undefined ? await exposureOf(connection, found.containers, inspected) : undefined;
-          return { listing: { ...place, ...found }, inspected, exposure };
+          if (isWanted !== undefined)
+            return { listing: { ...place, ...found }, inspected, exposure: undefined };
+          const [exposure, containers] = await Promise.all([
+            exposureOf(connection, found.containers, inspected),
+            withDigests(connection, found.containers),
+          ]);
+          return { listing: { ...place, ...found, containers }, inspected, exposure };
         });
         const found = await (isQuick ? inTime(QUICK_READ_MS, read) : read);
         if (found === undefined) throw new RaftyardError('timeout', msg`${host.name} did not answer in time`);

@@ -1,10 +1,12 @@
-/** Decides whether a labeled container has crashed, from Docker's state and the exits that its registrar saw. Pure. */
+/** Decides whether a container has crashed, from Docker's state and the exits that its registrar saw. Pure. */
 import type Docker from 'dockerode';
 import type { RegistrarStatus } from '../../../shared/capabilities/registrar/labels/status.js';
 import type { ContainerMapping, Reason } from '../../../shared/capabilities/registrar/labels/types.js';
 import type { ContainerCrash } from '../../../shared/capabilities/registrar/live/containers.js';
 import { oneLine } from '../../../shared/clean.js';
+import { OWN_LABELS } from '../../../shared/desired/own-containers.js';
 import { type Message, msg, type Text } from '../../../shared/text/index.js';
+import { defined } from '../../../shared/values/defined.js';
 
 const LOOP_EXITS = 3;
 /** A restart loop has ended once the container has run for this long. */
@@ -20,7 +22,29 @@ const NO_SERVICE: ReadonlySet<Reason['code']> = new Set([
   'swarm-job',
 ]);
 
-export type Run = Pick<Docker.ContainerInspectInfo, 'RestartCount' | 'State'>;
+type Labels = Readonly<Record<string, string>> | undefined;
+
+export type Run = Pick<Docker.ContainerInspectInfo, 'RestartCount' | 'State'> & {
+  readonly Config?: { readonly Labels?: Labels };
+};
+
+/** Returns false for Raftyard's own containers, and for those of `docker compose run`. */
+export function mayBeWorker(labels: Labels): boolean {
+  const isOwn = Object.keys(labels ?? {}).some((key) => OWN_LABELS.includes(key));
+  const isOneOff = labels?.['com.docker.compose.oneoff']?.toLowerCase() === 'true';
+  return !isOwn && !isOneOff;
+}
+
+/** Returns whether a container is an application's that has no label. Swarm's tasks do not count, because Swarm replaces them. */
+export const isWorker = ({ reasons }: ContainerMapping, run: Run): boolean =>
+  reasons.some(({ code }) => code === 'not-labelled') && mayBeWorker(run.Config?.Labels);
+
+/** Returns the Compose project and service of a container. */
+export const composeNames = ({ Config }: Run) =>
+  defined({
+    project: Config?.Labels?.['com.docker.compose.project'],
+    composeService: Config?.Labels?.['com.docker.compose.service'],
+  });
 
 /** Returns how long a running container had run when the registrar last reported, by the host's clock. */
 export const uptimeMs = ({ State }: Run, status: RegistrarStatus | undefined): number =>
@@ -32,13 +56,23 @@ function startError({ Status, Error: error = '' }: Run['State']): string {
   return isStopped ? oneLine(error.replace(/ \([\da-f]{64}\)/g, ''), 400) : '';
 }
 
-/** Returns undefined if a container runs, was stopped on purpose, has finished, or is not meant to be a service. */
+/** Returns undefined if a container runs, was stopped on purpose, has finished, or is neither a service nor a worker. */
 export function crashOf(
-  { id, services, reasons }: ContainerMapping,
+  mapping: ContainerMapping,
   run: Run,
   status: RegistrarStatus | undefined,
 ): ContainerCrash | undefined {
-  if (services.length === 0 && reasons.every(({ code }) => NO_SERVICE.has(code))) return undefined;
+  const { id, services, reasons } = mapping;
+  const crash = faultOf(id, run, status);
+  const isLabeled = services.length > 0 || reasons.some(({ code }) => !NO_SERVICE.has(code));
+  if (isLabeled || crash === undefined) return crash;
+  // Nothing says that a worker should be running, so only proof counts. A signal to stop is a request, even if Docker did not send it.
+  const wasSignaled = crash.cause === 'failed' && STOP_CODES.includes(crash.exitCode);
+  const isProven = crash.cause !== 'unknown' && !wasSignaled;
+  return isProven && isWorker(mapping, run) ? crash : undefined;
+}
+
+function faultOf(id: string, run: Run, status: RegistrarStatus | undefined): ContainerCrash | undefined {
   const { Status, OOMKilled, StartedAt, ExitCode: exitCode } = run.State;
   const error = startError(run.State);
   // This comes first, because the last exit may have been a requested one, as before a reboot.

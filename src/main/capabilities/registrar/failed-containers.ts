@@ -1,4 +1,4 @@
-/** Finds a host's labeled containers that crashed or cannot be registered. */
+/** Finds a host's containers that crashed or cannot be registered. */
 import type Docker from 'dockerode';
 import { REGISTRAR_LABEL } from '../../../shared/capabilities/registrar/desired/paths.js';
 import { asRunning } from '../../../shared/capabilities/registrar/labels/as-running.js';
@@ -6,21 +6,24 @@ import { readSettings } from '../../../shared/capabilities/registrar/labels/labe
 import { mapContainers } from '../../../shared/capabilities/registrar/labels/mapping.js';
 import { reasonMessage, reasonSeverity } from '../../../shared/capabilities/registrar/labels/messages.js';
 import type { Reason } from '../../../shared/capabilities/registrar/labels/types.js';
-import type { ContainerCrash } from '../../../shared/capabilities/registrar/live/containers.js';
+import { type ContainerCrash, groupName } from '../../../shared/capabilities/registrar/live/containers.js';
 import { OWN_LABELS } from '../../../shared/desired/own-containers.js';
 import { nameTags } from '../../../shared/live/names/verdict.js';
 import type { FailedContainer } from '../../../shared/live/survey.js';
+import type { CrashedWorker } from '../../../shared/live/types.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { NodeLocation } from '../../engine/agents/servers.js';
 import type { HostConnection } from '../../host/types.js';
 import type { LabeledContainers } from '../contract.js';
 import { inspectContainers } from './containers.js';
-import { crashOf, crashText, uptimeMs } from './crashes.js';
+import { composeNames, crashOf, crashText, isWorker, mayBeWorker, uptimeMs } from './crashes.js';
 import { lastStatus } from './health.js';
 
 /** Docker too counts a start as successful after this time. */
 const STARTED_MS = 10_000;
+/** A host may keep thousands of containers that ended long ago. */
+const MAX_SUSPECTS = 100;
 
 /** Docker's list has a container's labels, but not its variables. */
 function mayBeService({ registerContainers }: Topology, { Labels }: Docker.ContainerInfo): boolean {
@@ -29,10 +32,30 @@ function mayBeService({ registerContainers }: Topology, { Labels }: Docker.Conta
   return registerContainers?.variables !== false && !keys.some((key) => OWN_LABELS.includes(key));
 }
 
-/** Returns the states of the registrar and of the containers that it may register. */
+const isIdleWorker = ({ Labels, State }: Docker.ContainerInfo): boolean =>
+  State !== 'running' && mayBeWorker(Labels);
+
+/** Returns the containers that may be crashed workers. Docker lists the newest first; those that ended without an error come last. */
+function suspectsAmong(listed: readonly Docker.ContainerInfo[]): Docker.ContainerInfo[] {
+  // One that keeps restarting runs between its crashes. Docker's list has its uptime only in words.
+  const hasJustStarted = ({ Labels, Status }: Docker.ContainerInfo): boolean =>
+    /^Up .*second/.test(Status) && mayBeWorker(Labels);
+  const hasFinished = ({ Status }: Docker.ContainerInfo): boolean => /^Exited \(0\)/.test(Status);
+  return listed
+    .filter((container) => isIdleWorker(container) || hasJustStarted(container))
+    .sort((a, b) => Number(hasFinished(a)) - Number(hasFinished(b)))
+    .slice(0, MAX_SUSPECTS);
+}
+
+/** Returns the states of the registrar, of the containers that it may register, and of the workers that do not run. */
 export const containersPulse = (topology: Topology, listed: readonly Docker.ContainerInfo[]): string =>
   listed
-    .filter((one) => one.Labels?.[REGISTRAR_LABEL] === topology.id || mayBeService(topology, one))
+    .filter(
+      (container) =>
+        container.Labels?.[REGISTRAR_LABEL] === topology.id ||
+        mayBeService(topology, container) ||
+        isIdleWorker(container),
+    )
     .map(({ Id, State }) => `${Id} ${State}`)
     .join();
 
@@ -48,14 +71,18 @@ function endOf({ State, Created }: Docker.ContainerInspectInfo, { cause }: Conta
 /** @throws Docker's errors, and those of the connection */
 export async function failedContainers(
   topology: Topology,
-  { name: node, host }: NodeLocation,
+  { name: node, host, datacenter }: NodeLocation,
   connection: HostConnection,
   listed: readonly Docker.ContainerInfo[],
 ): Promise<LabeledContainers> {
-  const candidates = listed.filter((one) => mayBeService(topology, one));
-  if (candidates.length === 0) return { failed: [], started: [] };
-  const dependsOnOthers = candidates.some(({ HostConfig }) =>
-    /^(host$|container:)/.test(HostConfig.NetworkMode),
+  const suspects = new Set(suspectsAmong(listed));
+  const candidates = listed.filter(
+    (container) => mayBeService(topology, container) || suspects.has(container),
+  );
+  if (candidates.length === 0) return { failed: [], started: [], crashedWorkers: [] };
+  const dependsOnOthers = candidates.some(
+    (container) =>
+      mayBeService(topology, container) && /^(host$|container:)/.test(container.HostConfig.NetworkMode),
   );
   const { all, inspected, options, mappings } = await inspectContainers(
     topology,
@@ -68,7 +95,7 @@ export async function failedContainers(
   const status = await lastStatus(topology, connection);
   const failed = mappings.flatMap((mapping, index): FailedContainer[] => {
     const [run, container, { id, name }] = [all[index], inspected[index], mapping];
-    if (run === undefined || container === undefined) return [];
+    if (run === undefined || container === undefined || isWorker(mapping, run)) return [];
     const subject = msg`container ${name} on ${host}`;
     const written = readSettings(container, options).flatMap(
       (one) => (one.name === 'name' && one.value) || [],
@@ -116,5 +143,21 @@ export async function failedContainers(
       ? services.map(({ ID, Name }) => ({ id: ID, service: Name, at }))
       : [];
   });
-  return { failed, started };
+  const crashedWorkers = mappings.flatMap((mapping, index): CrashedWorker | [] => {
+    const [run, { id, name }] = [all[index], mapping];
+    const crash = run && isWorker(mapping, run) && crashOf(mapping, run, status);
+    if (!crash) return [];
+    const endedAt = endOf(run, crash);
+    return {
+      datacenter,
+      node,
+      id,
+      name,
+      group: groupName({ name, ...composeNames(run) }),
+      exitCode: crash.exitCode,
+      ...(run.State.Running && { restarting: true }),
+      ...(endedAt > 0 && { endedAt }),
+    };
+  });
+  return { failed, started, crashedWorkers };
 }

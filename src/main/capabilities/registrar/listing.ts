@@ -19,6 +19,7 @@ import type { ObservedCheck } from '../../../shared/live/observations.js';
 import { checkCount, worstOf } from '../../../shared/live/service-health.js';
 import { firstOf, type Message, msg } from '../../../shared/text/index.js';
 import { show } from '../../../shared/topology/text.js';
+import { defined } from '../../../shared/values/defined.js';
 import { addressOf, isLoopback } from '../../../shared/values/index.js';
 import type { NodeInstance } from '../../consul/instances.js';
 import { crashText } from './crashes.js';
@@ -33,7 +34,20 @@ export interface AgentView {
 
 /** A container with the services that its labels define. */
 export type Mapped = ContainerMapping &
-  Pick<ListedContainer, 'image' | 'state' | 'remarks' | 'own' | 'project' | 'crash'> & {
+  Pick<
+    ListedContainer,
+    | 'image'
+    | 'state'
+    | 'remarks'
+    | 'own'
+    | 'project'
+    | 'crash'
+    | 'composeService'
+    | 'imageId'
+    | 'exitCode'
+    | 'defines'
+    | 'worker'
+  > & {
     readonly ignoredVariables?: readonly string[];
   };
 
@@ -65,6 +79,7 @@ export function listed(
   registrar: RegistrarStatus | 'off' | undefined,
 ): ListedContainer {
   const { id, name, image, state, remarks = [], own, project, crash, ignoredVariables = [] } = mapped;
+  const { composeService, imageId, exitCode, defines, worker } = mapped;
   const reasons = [
     ...mapped.reasons,
     ...(typeof registrar === 'object' ? (registrar.containers[id] ?? []) : []),
@@ -85,7 +100,7 @@ export function listed(
       ? []
       : [msg`${crashText(name, crash)}. ${failureAdvice(name, crash.cause === 'start-failed')}`]),
     ...reasons
-      .filter(({ code }) => crash === undefined || code !== 'not-running')
+      .filter(({ code }) => crash === undefined || (code !== 'not-running' && code !== 'not-labelled'))
       .map((reason) =>
         own && reason.code === 'not-labelled' ? msg`Raftyard manages it.` : reasonMessage(reason),
       ),
@@ -107,9 +122,10 @@ export function listed(
     id,
     name,
     image,
-    ...(project === undefined ? {} : { project }),
+    ...defined({ imageId, project, composeService }),
     state,
     services,
+    ...defined({ exitCode, defines, worker }),
     ...(first === undefined ? {} : { reason: others.reduce((all, one) => msg`${all} ${one}`, first) }),
     refused: reasons.some((reason) => reasonSeverity(reason) === 'error'),
     ...(remarks.length === 0 ? {} : { remarks }),

@@ -11,7 +11,7 @@ import { aliveIn, type Round } from './round.js';
 
 export type HealthReadings = Pick<
   HostSurvey,
-  'capabilities' | 'standalone' | 'failedContainers' | 'startedInstances'
+  'capabilities' | 'standalone' | 'failedContainers' | 'startedInstances' | 'crashedWorkers'
 >;
 
 export const healthChecksOf = (topology: Topology): HealthCheck[] =>
@@ -31,6 +31,7 @@ export async function readFailedContainers(
   return {
     failedContainers: mapReading(found, ({ failed }) => failed),
     startedInstances: visibleIn(found)?.started,
+    crashedWorkers: visibleIn(found)?.crashedWorkers,
   };
 }
 

@@ -17,7 +17,7 @@ import { placeOf } from './crashed.js';
 
 /** Docker runs a HEALTHCHECK for the first time after 30 seconds. */
 const WAITING = { everyMs: 1000, withinMs: 45_000 };
-/** An instance without a check is in DNS at once, even if its container is about to crash again. */
+/** A worker runs at once, and an instance without a check is in DNS at once, even if it is about to crash again. */
 const UNCHECKED_MS = 5000;
 
 const unknown = (name: string, why: Text): NameAnswer => ({
@@ -25,7 +25,7 @@ const unknown = (name: string, why: Text): NameAnswer => ({
   message: msg`It is unknown whether ${name} answers: ${why}`,
 });
 
-/** Returns why a container cannot be in DNS, or else the services to look up. */
+/** Returns what became of a worker, why a container cannot be in DNS, or else the services to look up. */
 export function judgeContainer(
   { id, name }: ContainerTarget,
   { containers, registrar, problem }: Pick<HostContainers, 'containers' | 'registrar' | 'problem'>,
@@ -34,10 +34,14 @@ export function judgeContainer(
   const container = containers.find((one) => one.id === id);
   if (container === undefined)
     return { state: 'ended', message: msg`The container ${name} no longer exists.` };
-  const { crash, state, services, reason = '' } = container;
+  const { crash, state, services, worker, exitCode, reason = '' } = container;
   if (crash !== undefined)
     return { state: 'ended', message: msg`It has failed again: ${crashText(name, crash)}.` };
+  const hasFinished = worker && exitCode === 0;
+  if (hasFinished)
+    return { state: 'answers', message: msg`The container ${name} has finished without an error.` };
   if (state !== 'running') return { state: 'ended', message: msg`The container ${name} has stopped again.` };
+  if (worker) return { state: 'answers', message: msg`The container ${name} is running.` };
   const silent = (why: Text): NameAnswer => ({
     state: 'silent',
     message: msg`The container ${name} runs, but is not in DNS. ${why}`,
@@ -94,8 +98,8 @@ export async function awaitAnswer(access: ClusterAccess, target: ContainerTarget
     const isWanted = ({ id }: { readonly id: string }): boolean => id === target.id;
     const [host] = await readHosts(topology, [place], context, { isQuick: true, isWanted });
     const judged = judgeContainer(target, host ?? { registrar: 'unknown', containers: [] });
+    isUnchecked = 'state' in judged || judged.services.some(({ checkCount }) => checkCount === 0);
     if ('state' in judged) return judged;
-    isUnchecked = judged.services.some(({ checkCount }) => checkCount === 0);
     const answers = await Promise.all(judged.services.map(lookUp));
     const message = answers.map((one) => one.message).reduce((all, one) => msg`${all} ${one}`);
     return answers.find(({ state }) => state !== 'answers') ?? { state: 'answers', message };

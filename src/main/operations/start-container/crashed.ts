@@ -12,7 +12,7 @@ import { type Message, msg } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { inspectContainers } from '../../capabilities/registrar/containers.js';
-import { crashOf } from '../../capabilities/registrar/crashes.js';
+import { crashOf, isWorker } from '../../capabilities/registrar/crashes.js';
 import { lastStatus } from '../../capabilities/registrar/health.js';
 import type { HostConnection } from '../../host/types.js';
 
@@ -35,7 +35,7 @@ export function judgeTarget(
   { host, id, name }: ContainerTarget,
   { all, inspected, options, mappings }: Awaited<ReturnType<typeof inspectContainers>>,
   status: RegistrarStatus | undefined,
-): Crashed | 'running' {
+): Crashed | 'running' | 'worker' {
   const refusal = (code: 'conflict' | 'usage', message: Message, hint: Message): RaftyardError =>
     new RaftyardError(code, message, { host, hint });
   const index = mappings.findIndex((one) => one.id === id);
@@ -68,8 +68,9 @@ export function judgeTarget(
     throw refusal(
       'conflict',
       msg`the container ${name} has not crashed`,
-      msg`Raftyard starts only a labeled container that has failed, and none that was stopped or paused on purpose.`,
+      msg`Raftyard starts only a container that has failed, and none that was stopped or paused on purpose.`,
     );
+  if (isWorker(mapping, run)) return 'worker';
   const own = mapContainers([asRunning(container)], options).flatMap(({ services }) => services);
   const written = readSettings(container, options).flatMap((one) => (one.name === 'name' && one.value) || []);
   return {
@@ -83,7 +84,7 @@ export async function readCrashed(
   topology: Topology,
   target: ContainerTarget,
   connection: HostConnection,
-): Promise<Crashed | 'running'> {
+): Promise<Crashed | 'running' | 'worker'> {
   if (topology.registerContainers === undefined)
     throw new RaftyardError('usage', msg`The document does not set registerContainers.`);
   const containers = await inspectContainers(topology, placeOf(topology, target).node.name, connection);

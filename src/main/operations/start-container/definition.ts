@@ -27,6 +27,12 @@ interface Review {
 
 const NOT_MODIFIED = 304;
 
+const workerRisk = ({ id, name }: ContainerTarget): Rival => ({
+  key: `worker ${id}`,
+  kind: 'worker',
+  message: msg`The container ${name} provides no service, so it may be a job, such as a migration. Starting it runs its command again.`,
+});
+
 /** It takes no lock, because a crash must be repaired at once, also during an apply. */
 export function define(topology: Topology, request: StartRequest): Operation<Review, StartResult> {
   const { id, name, confirmed } = request;
@@ -35,7 +41,7 @@ export function define(topology: Topology, request: StartRequest): Operation<Rev
   const title = msg`Start the container ${name} on ${host.name}`;
   const mustAsk = ({ rivals }: Review): boolean => rivals.some(({ key }) => !confirmed.includes(key));
   return {
-    // Like the start of an agent, a plain repair needs no name. A start beside another instance may do harm.
+    // Like the start of an agent, a plain repair needs no name. A start beside another instance, or of a job, may do harm.
     confirmation: (review) =>
       review.rivals.length === 0 || mustAsk(review)
         ? []
@@ -47,6 +53,7 @@ export function define(topology: Topology, request: StartRequest): Operation<Rev
         readCrashed(topology, request, connection),
       );
       if (crashed === 'running') return { runs: true, rivals: [] };
+      if (crashed === 'worker') return { runs: false, rivals: [workerRisk(request)] };
       const access = openCluster(topology, withReadToken(context, secrets));
       return { runs: false, rivals: await findRivals(access, { id, node: place.node.name, ...crashed }) };
     },

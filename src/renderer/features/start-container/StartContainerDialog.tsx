@@ -88,7 +88,10 @@ function Step({ step }: { readonly step: StartStep }) {
         text={step.wasRunning ? msg`The container was already running.` : msg`The container was started.`}
       />
       {step.at === 'waiting' ? (
-        <Line mark={busy} text={msg`Waiting until its name answers…`} />
+        <Line
+          mark={busy}
+          text={step.isWorker ? msg`Checking that it keeps running…` : msg`Waiting until its name answers…`}
+        />
       ) : (
         <Line mark={<Dot tone={TONES[step.answer.state]} />} text={step.answer.message} />
       )}
@@ -109,6 +112,8 @@ function Line({ mark, text }: { readonly mark: ReactNode; readonly text: Message
 
 function Question({ rivals }: { readonly rivals: readonly Rival[] }) {
   const say = useSay();
+  const worker = rivals.find(({ kind }) => kind === 'worker');
+  if (worker !== undefined) return <Line mark={<Dot tone="warn" />} text={worker.message} />;
   const isCertain = rivals.some(({ kind }) => kind === 'instance');
   return (
     <>

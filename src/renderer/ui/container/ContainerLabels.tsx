@@ -1,7 +1,7 @@
 /** The labels that register a container, or give its service a check. */
 import { useState } from 'react';
 import { containerExample } from '../../../shared/capabilities/registrar/labels/example.js';
-import { type ListedContainer, shownStatus } from '../../../shared/capabilities/registrar/live/containers.js';
+import type { ListedContainer } from '../../../shared/capabilities/registrar/live/containers.js';
 import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { useLive } from '../../stores/live.js';
@@ -29,7 +29,7 @@ export function ContainerLabels({
   const say = useSay();
   const [isOpen, setOpen] = useState(false);
   const { name, state, services, refused, own } = container;
-  const needsCheck = services.some((service) => shownStatus(service) === 'none');
+  const needsCheck = services.some(({ checkCount }) => checkCount === 0);
   const needsName = services.length === 0 && state === 'running' && !refused && own !== true;
   if (!needsCheck && !needsName) return null;
   const labels = containerExample(serviceNameOf(name)).labels.filter(

@@ -217,6 +217,7 @@ export class NameMemory {
       ...survey,
       failedContainers: following(last.failedContainers, failedContainers),
       startedInstances: last.startedInstances,
+      crashedWorkers: last.crashedWorkers,
     };
   }
 

@@ -9,11 +9,11 @@ export interface ContainerTarget {
   readonly name: string;
 }
 
-/** A reason to ask first: another instance of one of the container's services, or a place where one may run unseen. */
+/** A reason to ask first: another instance of one of the container's services, a place where one may run unseen, or that it is a worker, which may be a job. */
 export interface Rival {
   /** Identifies it in the user's confirmation. */
   readonly key: string;
-  readonly kind: 'instance' | 'unread';
+  readonly kind: 'instance' | 'unread' | 'worker';
   readonly message: Message;
 }
 
@@ -22,7 +22,7 @@ export type StartResult =
   /** Nothing was started. */
   | { readonly state: 'needs-confirmation'; readonly rivals: readonly Rival[] };
 
-/** What became of a started container. `silent`: it runs, but its name does not lead to it. */
+/** What became of a started container. `answers`: for a worker, it runs or has finished. `silent`: it runs, but its name does not lead to it. */
 export interface NameAnswer {
   readonly state: 'answers' | 'ended' | 'silent' | 'unknown';
   readonly message: Message;

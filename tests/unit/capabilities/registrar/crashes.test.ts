@@ -9,14 +9,22 @@ interface Case extends Partial<Run['State']> {
   /** What the registrar recorded. */
   readonly exit?: Partial<ContainerExit>;
   readonly uptime?: number;
-  readonly reason?: 'not-labelled' | 'one-off';
+  readonly reason?: 'not-labelled' | 'one-off' | 'swarm-not-labelled';
+  readonly labels?: Record<string, string>;
 }
 
-function verdict({ restarts = 0, exit, uptime = 2000, reason, ...state }: Case): string | undefined {
+function verdict({
+  restarts = 0,
+  exit,
+  uptime = 2000,
+  reason,
+  labels = {},
+  ...state
+}: Case): string | undefined {
   const State = { Status: 'exited', ExitCode: 137, StartedAt: new Date(STARTED).toISOString(), ...state };
   const crash = crashOf(
     { id: 'a', name: 'api', services: [], reasons: [{ code: reason ?? 'not-running' }] },
-    { RestartCount: restarts, State } as Run,
+    { RestartCount: restarts, State, Config: { Labels: labels } } as Run,
     {
       startedAt: 0,
       writtenAt: STARTED + uptime,
@@ -55,9 +63,25 @@ it.each<[string, Case, string | undefined]>([
   ],
   ['failed its first start', { Status: 'created', Error: NO_ADDRESS, ExitCode: 128 }, NOT_STARTED],
   ['was only created', { Status: 'created', Error: '', ExitCode: 0 }, undefined],
-  ['has no labels and failed to start', { reason: 'not-labelled', Error: NO_ADDRESS }, undefined],
-  ['has no labels', { reason: 'not-labelled', exit: {} }, undefined],
   ['is a job of Compose', { reason: 'one-off', exit: {} }, undefined],
 ])('judges a container that %s', (_, given, expected) => {
   expect(verdict(given)).toBe(expected);
+});
+
+it.each<[string, Case, string | undefined]>([
+  ['exited unasked', { ExitCode: 1, exit: { code: 1 } }, 'failed 1'],
+  ['failed to start', { Error: NO_ADDRESS }, NOT_STARTED],
+  ['ran out of memory', { OOMKilled: true }, 'out-of-memory 137'],
+  ['keeps restarting', { Status: 'restarting', restarts: 3 }, 'restart-loop 137'],
+  ['runs between two crashes', BETWEEN, 'restart-loop 137'],
+  ['exited unseen', { ExitCode: 1 }, undefined],
+  ['ended in a power cut', { ExitCode: 255 }, undefined],
+  ['was killed by `docker stop`', { exit: { requested: true } }, undefined],
+  ['obeyed a SIGTERM that Docker did not send', { ExitCode: 143, exit: { code: 143 } }, undefined],
+  ['has finished', { ExitCode: 0, exit: { code: 0 } }, undefined],
+  ['is a job of Compose', { labels: { 'com.docker.compose.oneoff': 'True' }, exit: {} }, undefined],
+  ['is Raftyard’s', { labels: { 'raftyard.cluster': 'a' }, exit: {} }, undefined],
+  ['is a task of Swarm', { reason: 'swarm-not-labelled', exit: {} }, undefined],
+])('needs proof for a container without a label that %s', (_, given, expected) => {
+  expect(verdict({ reason: 'not-labelled', ...given })).toBe(expected);
 });

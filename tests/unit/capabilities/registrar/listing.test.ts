@@ -1,6 +1,7 @@
 /** Containers beside the services of their agent. */
 
 import { describe, expect, it } from 'vitest';
+import { registryDigests } from '../../../../src/main/capabilities/registrar/image-digests.js';
 import {
   type AgentView,
   listed,
@@ -8,8 +9,8 @@ import {
 } from '../../../../src/main/capabilities/registrar/listing.js';
 import { mapContainers } from '../../../../src/shared/capabilities/registrar/labels/mapping.js';
 import { CONTAINER_META } from '../../../../src/shared/capabilities/registrar/labels/ownership.js';
-import { shownStatus } from '../../../../src/shared/capabilities/registrar/live/containers.js';
 import { withProjectRemarks } from '../../../../src/shared/capabilities/registrar/live/projects.js';
+import { workloadsIn } from '../../../../src/shared/capabilities/registrar/live/workloads.js';
 import { renderMessages } from '../../../../src/shared/text/index.js';
 
 function container(name: string, Labels: Record<string, string>, Running = true) {
@@ -57,9 +58,9 @@ describe('a listed container', () => {
     ['passing', 'passing', 1, [{ ...critical(ID), status: 'passing' as const }]],
     ['maintenance', 'critical', 0, [critical(ID, `_service_maintenance:${ID}`)]],
   ])('is shown as %s with the status %s and %i checks', (shown, status, checkCount, checks) => {
-    const { services } = listed(WEB, agent({ instances: [instance(ID, 'id-web')], checks }), undefined);
-    expect(services).toMatchObject([{ status, checkCount }]);
-    expect(services.map(shownStatus)).toEqual([shown]);
+    const found = listed(WEB, agent({ instances: [instance(ID, 'id-web')], checks }), undefined);
+    expect(found.services).toMatchObject([{ status, checkCount }]);
+    expect(workloadsIn(found).map(({ state }) => state)).toEqual([shown]);
   });
 
   it('shows reasons from the mapping, the running registrar, and the document', () => {
@@ -142,4 +143,20 @@ it('remarks on a service name that Compose projects of different names share in 
   expect(remarks(['dc1', 'shop'], ['dc1', 'staging'])).toEqual(
     Array(2).fill(expect.stringContaining('shop, staging share the service name web')),
   );
+});
+
+const COMPOSE_BUILD = { Descriptor: {}, Config: { Labels: { 'com.docker.compose.project': 'shop' } } };
+
+it.each<[string, Parameters<typeof registryDigests>[0], string[]]>([
+  ['pulled from two registries', { RepoDigests: ['web@sha256:a', 'example.com/web@sha256:a'] }, ['sha256:a']],
+  ['built on the host', { RepoDigests: [] }, []],
+  ['built by Compose in containerd’s store', { ...COMPOSE_BUILD, RepoDigests: ['shop-web@sha256:a'] }, []],
+  [
+    'built by Compose elsewhere',
+    { ...COMPOSE_BUILD, RepoDigests: ['example.com/web@sha256:a'] },
+    ['sha256:a'],
+  ],
+  ['marked as built', { Descriptor: {}, Identity: { Build: [{}] }, RepoDigests: ['me/web@sha256:a'] }, []],
+])('finds the registry digests of an image that was %s', (_, image, digests) => {
+  expect(registryDigests(image)).toEqual(digests);
 });

@@ -1,20 +1,24 @@
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { useApplied } from '../../../../src/renderer/stores/applied.js';
 import { useDocument } from '../../../../src/renderer/stores/document.js';
 import { healthOf } from '../../../../src/renderer/ui/health.js';
 import {
+  type LiveDatacenter,
   type LiveProblem,
+  type LiveState,
   type ObservedCheck,
   problem,
   summariseCluster,
 } from '../../../../src/shared/live/index.js';
 import { outlineOf } from '../../../../src/shared/live/outline.js';
+import type { FailedContainer } from '../../../../src/shared/live/survey.js';
 import { complete } from '../../../../src/shared/reading.js';
 import { english, msg } from '../../../../src/shared/text/index.js';
 import {
   emptyObservation,
   failed,
   healthy,
+  hostSurvey,
   liveStateOf,
   NAMES,
   onAllServers,
@@ -22,6 +26,7 @@ import {
   withContainers,
   withFound,
   withReadings,
+  withSurvey,
 } from '../../live/fixture.js';
 
 const sayOf = (live: Parameters<typeof healthOf>[0]): string => healthOf(live, english, (at) => at).text;
@@ -76,6 +81,50 @@ it('counts the services without a healthy instance beside a healthy cluster', ()
   expect(after(...failing('cart'))).toMatchObject(one);
   expect(after(...failing('cart', NAMES, '_service_maintenance:cart'))).toMatchObject({ tone: 'good' });
   expect(after(...failing('cart'), ...failing('payments')).text).toBe('2 services down · Consul is healthy');
+});
+
+describe('crashed containers', () => {
+  const worker = { datacenter: 'dc1', node: 'node1', id: 'a', name: 'shop-worker-1', group: 'shop-worker' };
+  const web: FailedContainer = {
+    id: 'b',
+    name: 'web',
+    kind: 'crash',
+    message: msg`crashed`,
+    services: ['web'],
+    instances: ['web'],
+  };
+  const replica = { service: 'web', id: 'web', node: 'node2', address: '192.0.2.2', port: 80, tags: [] };
+  const withWeb = (instances: readonly (typeof replica)[]) =>
+    liveStateOf(
+      withSurvey(withReadings(healthy(), { instances: complete(instances) }), {
+        hosts: [hostSurvey('node1', { failedContainers: complete([web]) })],
+      }),
+    );
+  const textOf = (liveState: LiveState): string =>
+    sayOf({ liveState, watching: true, hostPresence: 'present' });
+
+  it('are counted, also as workers, and as replicas of a service that answers', () => {
+    expect(textOf(withWeb([replica]))).toBe('1 container failed · Consul is healthy');
+    expect(textOf({ ...withWeb([replica]), crashedWorkers: [worker] })).toBe(
+      '2 containers failed · Consul is healthy',
+    );
+  });
+
+  it('follow the services that are down, which also precede a fault of the cluster', () => {
+    const down = withWeb([]);
+    const changed = (change: (datacenter: LiveDatacenter) => Partial<LiveDatacenter>): string =>
+      textOf({
+        ...down,
+        datacenters: down.datacenters.map((datacenter) => ({ ...datacenter, ...change(datacenter) })),
+      });
+    expect(textOf(down)).toBe('1 service down · 1 container failed · Consul is healthy');
+    expect(
+      changed(({ nodes }) => ({
+        nodes: nodes.map((node) => (node.name === 'node3' ? { ...node, status: 'failed' } : node)),
+      })),
+    ).toBe('1 service down · Degraded · 3 of 4 alive · 1 container failed');
+    expect(changed(() => ({ leader: null }))).toMatch(/^1 service down · No leader/);
+  });
 });
 
 it('says that health is unknown over SSH if the checks or all members are hidden', () => {

@@ -94,3 +94,11 @@ it('leaves out a node that is only drawn, and reads it soon after it is deployed
   await pass(2);
   expect(asked).toEqual([['docker02']]);
 });
+
+it('reads only the host that has changed', async () => {
+  want('docker01', 'docker02');
+  await pass(2);
+  watch({ container: 'exited' });
+  await pass(2);
+  expect(asked).toEqual([['docker01', 'docker02'], ['docker02']]);
+});

@@ -116,7 +116,7 @@ describe('a card', () => {
     ).toEqual(['api.service.consul:80, No check', 'web.service.consul:80, Passing']);
   });
 
-  it('lists failures first, then open ports, and shows a container without a label with its port', () => {
+  it('lists failures first, then named services, and then a container without a label with its port', () => {
     const state = live([...named('api', 'db'), { name: 'web', status: 'critical' }], [crashOf('mailer')]);
     const read = [
       labeled('api', 'cluster'),
@@ -128,9 +128,9 @@ describe('a card', () => {
     expect(lines(state, read)).toEqual([
       'mailer.service.consul, Crashed',
       'web.service.consul:80, Critical, private',
-      'redis:6379, Not in DNS, open to the host’s networks',
       'api.service.consul:80, Passing, private',
       'db.service.consul:80, Passing, private, and open to 192.0.2.50',
+      'redis:6379, Running, open to the host’s networks',
     ]);
   });
 
@@ -139,14 +139,16 @@ describe('a card', () => {
     const read = [
       labeled('worker', 'cluster', {}, 'w-1'),
       labeled('worker', 'network', {}, 'w-2'),
-      ...['shop-cron-1', 'shop-cron-2'].map((name) => container(name)),
-      container('shop-cron-3', { image: 'another' }),
+      ...['shop-cron-1', 'shop-cron-2'].map((name) =>
+        container(name, { project: 'shop', composeService: 'cron' }),
+      ),
+      container('shop-cron-3'),
     ];
     const state = live(replicas, [crashOf('w-3', 'worker')]);
     expect(lines(state, read)).toEqual([
       'worker.service.consul:80, 3 instances, Crashed 1/3, open to the host’s networks',
-      'shop-cron, 2 instances, Not in DNS',
-      'shop-cron-3, Not in DNS',
+      'shop-cron, 2 instances, Running',
+      'shop-cron-3, Running',
     ]);
     expect(cardsOf(viewOf(state))[0]?.data.list?.rows[0]?.crash).toMatchObject({
       id: 'id-of-w-3',

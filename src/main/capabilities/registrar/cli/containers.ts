@@ -1,17 +1,17 @@
 /** `raftyard containers FILE` */
 
-import {
-  failuresFirst,
-  type HostContainers,
-  type ListedContainer,
-  shownStatus,
+import type {
+  HostContainers,
+  ListedContainer,
 } from '../../../../shared/capabilities/registrar/live/containers.js';
+import { failuresFirst } from '../../../../shared/capabilities/registrar/live/order.js';
 import { gatewayNotes, portLines, portNotes } from '../../../../shared/capabilities/registrar/live/ports.js';
+import { stateText } from '../../../../shared/capabilities/registrar/live/state-text.js';
+import { isFailure, workloadsIn, worstOf } from '../../../../shared/capabilities/registrar/live/workloads.js';
 import { RaftyardError } from '../../../../shared/errors.js';
-import { NO_CHECK } from '../../../../shared/live/service-health.js';
 import { reachText } from '../../../../shared/probes/reach-text.js';
 import { commandLine } from '../../../../shared/shell/quote.js';
-import { type Message, msg } from '../../../../shared/text/index.js';
+import { msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import { endpoint } from '../../../../shared/values/index.js';
 import type { App } from '../../../cli/app.js';
@@ -29,45 +29,45 @@ export interface ContainersOptions extends VaultOptions {
   readonly yes?: boolean;
 }
 
-/** Consul's own statuses are not translated. */
-const STATUS: Readonly<Record<string, Message>> = {
-  none: NO_CHECK,
-  maintenance: msg`in maintenance`,
-  redeploying: msg`redeploying`,
-  unregistered: msg`not registered`,
-  unknown: msg`unknown`,
-};
-
 /** Returns the cells of a container: a row for each service, each other port, the reason, and each remark. */
 function rowsOf(container: ListedContainer, { say }: Style): (readonly string[])[] {
-  const { name, state, services, reason, remarks = [] } = say(container);
+  const { name, image, services, reason, remarks = [] } = say(container);
+  const workloads = workloadsIn(container);
   const outcomes = [
-    ...services.map((one) => {
-      const reach = one.reach === undefined ? '' : `; ${say(reachText(one.reach, one.admitted))}`;
-      return `${one.name} → ${endpoint(one.address, one.port)}: ${say(STATUS[shownStatus(one)] ?? one.status)}${reach}`;
+    ...services.map((service) => {
+      const workload = workloads.find(({ instance }) => instance === service.id) ?? worstOf(workloads);
+      const reach = service.reach === undefined ? '' : `; ${say(reachText(service.reach, service.admitted))}`;
+      return `${service.name} → ${endpoint(service.address, service.port)}: ${say(stateText(workload)).toLowerCase()}${reach}`;
     }),
     ...portLines(container).map((one) => say(msg`port ${one.name}: ${reachText(one.reach, one.admitted)}`)),
     ...portNotes(container).map((note) => say(note)),
     ...(reason === undefined ? [] : [reason]),
     ...remarks.map((remark) => `${say(msg`remark:`)} ${remark}`),
   ];
-  return outcomes.map((text, index) => (index === 0 ? [`  ${name}`, state, text] : ['', '', text]));
+  const [first = '', ...others] = outcomes;
+  const state = say(stateText(worstOf(workloads)));
+  return [[`  ${name}`, state, image, first], ...others.map((text) => ['', '', '', text])];
+}
+
+function painted(line: string, container: ListedContainer, style: Style): string {
+  const { refused, remarks, services, ports } = container;
+  const hasFailed = refused || workloadsIn(container).some(({ state }) => isFailure(state));
+  if (hasFailed) return style('red', line);
+  if (remarks !== undefined) return style('yellow', line);
+  const isUnreachable = services.length === 0 && ports?.length === 0;
+  return isUnreachable ? style('dim', line) : line;
 }
 
 /** Returns a host's containers as a table, with its stale instances and its problem. */
 function hostLines(host: HostContainers, file: string, style: Style): string[] {
   const { say } = style;
-  const rows = host.containers.flatMap((one) => rowsOf(one, style).map((cells) => ({ cells, one })));
-  const painted = table(rows.map(({ cells }) => cells)).map((line, index) => {
-    const one = rows[index]?.one;
-    if (one?.refused || one?.crash || one?.services.map(shownStatus).includes('critical'))
-      return style('red', line);
-    if (one?.remarks !== undefined) return style('yellow', line);
-    return one?.services.length === 0 && one.ports?.length === 0 ? style('dim', line) : line;
-  });
+  const rows = host.containers.flatMap((container) =>
+    rowsOf(container, style).map((cells) => ({ cells, container })),
+  );
+  const lines = table(rows.map(({ cells }) => cells));
   return [
     `${style('cyan', host.host)}  ${host.node}`,
-    ...painted,
+    ...rows.map(({ container }, index) => painted(lines[index] ?? '', container, style)),
     ...(rows.length === 0 && host.problem === undefined
       ? [`  ${style('dim', msg`No application containers`)}`]
       : []),

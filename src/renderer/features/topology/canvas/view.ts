@@ -1,5 +1,5 @@
 /** What the canvas knows about a cluster besides its document. Pure. */
-import type { HostContainers } from '../../../../shared/capabilities/registrar/live/containers.js';
+import type { SeenContainers } from '../../../../shared/capabilities/registrar/live/crashes.js';
 import type { ProblemRow } from '../../../../shared/doctor/overview.js';
 import type { Finding as Fault } from '../../../../shared/doctor/types.js';
 import type { LastObservation, LiveDatacenter } from '../../../../shared/live/index.js';
@@ -34,7 +34,7 @@ export interface View extends LastObservation {
   /** What a diagnosis found, and still holds. */
   readonly faults?: readonly Fault[];
   /** The containers of the hosts whose cards are in view, by host. */
-  readonly containers?: ReadonlyMap<string, HostContainers | 'failed'>;
+  readonly containers?: ReadonlyMap<string, SeenContainers | 'failed'>;
 }
 
 /** Returns the live data of an area; undefined if there is none. */

@@ -1,28 +1,28 @@
 /** The containers of a host, with which the panels of the host and of its node begin. */
-import {
-  failuresFirst,
-  type HostContainers,
-  type ListedContainer,
-  shownStatus,
-} from '../../../../shared/capabilities/registrar/live/containers.js';
+import type { SeenContainers } from '../../../../shared/capabilities/registrar/live/crashes.js';
+import { rankOf } from '../../../../shared/capabilities/registrar/live/order.js';
 import { gatewayNotes } from '../../../../shared/capabilities/registrar/live/ports.js';
-import { type Message, msg, plural } from '../../../../shared/text/index.js';
+import { stateText } from '../../../../shared/capabilities/registrar/live/state-text.js';
+import { type Workload, worstOf } from '../../../../shared/capabilities/registrar/live/workloads.js';
+import { groupBy } from '../../../../shared/group-by.js';
+import { msg, plural } from '../../../../shared/text/index.js';
 import type { NodeName } from '../../../commands/nodes.js';
 import { useSay } from '../../../i18n/index.js';
 import { byHost } from '../../../lib/by-host.js';
 import { useDocument } from '../../../stores/document.js';
 import { useHostContainers } from '../../../stores/host-containers.js';
 import { useLive } from '../../../stores/live.js';
-import { ContainerButtons, ContainerDetails, STATUS } from '../../../ui/container/ContainerDetails.js';
+import { useNodeWorkloads } from '../../../stores/workloads.js';
+import { CrashButtons } from '../../../ui/CrashButtons.js';
+import { ContainerButtons, ContainerDetails } from '../../../ui/container/ContainerDetails.js';
+import { StateMark } from '../../../ui/container/StateMark.js';
 import { Paged } from '../../../ui/Paged.js';
-import { Dot, type Tone } from '../../../ui/parts.js';
 import { useSentence } from '../../../ui/problem-text.js';
 import { CatalogServices } from './CatalogServices.js';
 import styles from './containers.module.css';
 
 /** The folds below stay within reach. */
 const STEP = 8;
-const WORST_FIRST: readonly Tone[] = ['bad', 'warn', 'muted', 'good'];
 
 /** Lists a host's containers. Without a registrar, and while they are unknown, it lists the node's services from the catalog. */
 export function Containers({ host, ...name }: NodeName & { readonly host: string }) {
@@ -31,15 +31,13 @@ export function Containers({ host, ...name }: NodeName & { readonly host: string
   const watching = useLive((state) => state.watching);
   const listing = useHostContainers(host, registers);
   if (!registers) return <CatalogServices {...name} />;
-  if (typeof listing === 'object') {
-    const listed = new Set(listing.containers.flatMap(({ services }) => services.map(({ id }) => id)));
+  if (typeof listing === 'object')
     return (
       <>
         <Listed listing={listing} />
-        <CatalogServices {...name} title={msg`Other services`} except={listed} />
+        <CatalogServices {...name} title={msg`Other services`} listing={listing} />
       </>
     );
-  }
   const isReading = listing === undefined && watching;
   return (
     <>
@@ -55,21 +53,25 @@ export function Containers({ host, ...name }: NodeName & { readonly host: string
   );
 }
 
-function stateOf({ crash, refused, state, services }: ListedContainer): readonly [Tone, Message] {
-  if (crash !== undefined) return ['bad', crash.cause === 'unknown' ? msg`Exited` : msg`Crashed`];
-  if (state !== 'running') return ['muted', state === 'paused' ? msg`Paused` : msg`Not running`];
-  const [worst] = services
-    .map((service) => STATUS[shownStatus(service)])
-    .sort(([a], [b]) => WORST_FIRST.indexOf(a) - WORST_FIRST.indexOf(b));
-  return worst ?? [refused ? 'warn' : 'muted', msg`Not in DNS`];
+/** Returns the workloads of each container, the most urgent first. The live state may know of a crash before its container is listed. */
+function byContainer(workloads: readonly Workload[]): [string, readonly [Workload, ...Workload[]]][] {
+  const rank = (ofContainer: readonly [Workload, ...Workload[]]): number => {
+    const [{ listed }] = ofContainer;
+    return listed === undefined ? 0 : rankOf(listed, ofContainer);
+  };
+  return [...groupBy(workloads, ({ container = '' }) => container)]
+    .filter(([name]) => name !== '')
+    .sort(
+      ([nameA, a], [nameB, b]) => rank(a) - rank(b) || nameA.localeCompare(nameB, 'en', { numeric: true }),
+    );
 }
 
-function Listed({ listing }: { readonly listing: HostContainers }) {
+function Listed({ listing }: { readonly listing: SeenContainers }) {
   const say = useSay();
   const sentence = useSentence();
   const liveState = useLive((state) => state.liveState);
   const { host, node, datacenter, problem } = listing;
-  const containers = failuresFirst([listing], false).flatMap((one) => one.containers);
+  const containers = byContainer(useNodeWorkloads(datacenter, node, listing));
   if (liveState === null) return null;
   const count = containers.length;
   return (
@@ -87,20 +89,32 @@ function Listed({ listing }: { readonly listing: HostContainers }) {
         </p>
       ))}
       <Paged items={containers} step={STEP}>
-        {(container) => {
-          const [tone, state] = stateOf(container);
+        {([name, workloads]) => {
+          const [{ listed, crash }] = workloads;
+          const worst = worstOf(workloads);
           return (
-            <div key={container.id} className={styles.item} data-testid={`container-${container.name}`}>
+            <div
+              key={name}
+              className={styles.item}
+              data-testid={`container-${name}`}
+              data-state={worst.state}
+            >
               <div className={styles.head}>
-                <Dot tone={tone} size={7} />
+                <StateMark state={worst.state} />
                 <span className={styles.name}>
-                  <strong>{container.name}</strong> <small>{say(state)}</small>
+                  <strong>{name}</strong> <small>{say(stateText(worst))}</small>
                 </span>
-                <ContainerButtons container={container} host={host} />
+                {crash ? (
+                  <CrashButtons container={crash} host={host} />
+                ) : (
+                  listed && <ContainerButtons container={listed} host={host} />
+                )}
               </div>
-              <div className={styles.body}>
-                <ContainerDetails {...{ container, host, node, datacenter, liveState }} isBrief />
-              </div>
+              {listed && (
+                <div className={styles.body}>
+                  <ContainerDetails {...{ host, node, datacenter, liveState }} container={listed} isBrief />
+                </div>
+              )}
             </div>
           );
         }}

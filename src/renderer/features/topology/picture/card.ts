@@ -1,10 +1,11 @@
 /** Renders a card as SVG. Pure. */
 import { msg } from '../../../../shared/text/index.js';
 import type { Say } from '../../../i18n/index.js';
+import { toneOfState } from '../../../ui/container/StateMark.js';
 import type { Tone } from '../../../ui/parts.js';
 import { type CardList, hasFoot } from '../canvas/card/card-rows.js';
 import { compactTone, placeOf, statusLine, titleOf } from '../canvas/card/card-text.js';
-import { footText, stateText, toneOfState } from '../canvas/card/row-text.js';
+import { footText, rowState } from '../canvas/card/row-text.js';
 import { type CardData, drawnHeight } from '../canvas/graph.js';
 import { LIST } from '../canvas/layout.js';
 import { type Colours, crown, flag, roleMark, text, textWidth } from './svg-parts.js';
@@ -27,7 +28,7 @@ function rows(list: CardList, width: number, { c, say }: Brush): string {
   const middleOf = (index: number): number => LIST.head + (index + 0.5) * LIST.line;
   const lines = list.rows.map((row, index) => {
     const [y, tone] = [middleOf(index), toneOfState(row.state)];
-    const state = row.state === 'passing' ? '' : stateText(row, say);
+    const state = row.state === 'passing' ? '' : rowState(row, say);
     const end = width - 12 - textWidth(state, 11);
     const name = `${row.name}${row.rest}${row.replicas > 1 ? ` ×${row.replicas}` : ''}`;
     return `${dot(17, y, colourOf(tone, c), 3.5)}

@@ -71,6 +71,10 @@ export interface ListedContainer {
   /** Present if it has run, and has ended. */
   readonly exitCode?: number;
   readonly services: readonly ContainerService[];
+  /** The instances that its labels define; only while it does not run, and so has no `services`. */
+  readonly defines?: readonly Pick<ContainerService, 'id' | 'name'>[];
+  /** Present if it has no label, and is neither a one-off container, a Swarm task nor one of Raftyard's. */
+  readonly worker?: true;
   /** Its published ports, or those on which it listens on the host's network, in ascending order; also those of its services. */
   readonly ports?: readonly ListedPort[];
   /** Present in place of `ports` if it is on the host's network, and its sockets could not be read. */
@@ -79,7 +83,7 @@ export interface ListedContainer {
   readonly reason?: Message;
   /** Its labels define a service but are invalid or not allowed. */
   readonly refused: boolean;
-  /** Present if it is labeled, and has ended with an error, keeps restarting, or could not be started. */
+  /** Present if it has ended with an error, keeps restarting, or could not be started. For a worker, the cause is never `unknown`. */
   readonly crash?: ContainerCrash;
   /** Labels that are unused, or do not work as they seem to; absent if there are none. */
   readonly remarks?: readonly Message[];
@@ -118,29 +122,12 @@ export interface ClusterContainers {
   readonly hosts: readonly HostContainers[];
 }
 
-/** Lower is more urgent. */
-function rank({ refused, crash, services, reason, remarks, own, ports = [] }: ListedContainer): number {
-  if (
-    refused ||
-    crash !== undefined ||
-    services.map(shownStatus).some((status) => status === 'critical' || status === 'unregistered')
-  )
-    return 0;
-  if (remarks !== undefined || services.some(({ status }) => status !== 'passing')) return 1;
-  if (services.length === 0) return own !== true && ports.some(({ reach }) => reach === 'internet') ? 2 : 4;
-  return reason === undefined ? 3 : 2;
-}
+/** Returns the name that Compose's replicas have in common, or else the container's own. */
+export const groupName = ({
+  name,
+  project,
+  composeService,
+}: Pick<ListedContainer, 'name' | 'project' | 'composeService'>): string =>
+  project === undefined || composeService === undefined ? name : `${project}-${composeService}`;
 
-const hostRank = ({ problem, stale, containers }: HostContainers): number =>
-  problem === undefined ? Math.min(stale.length > 0 ? 1 : 2, ...containers.map(rank)) : -1;
-
-/** Returns hosts and their containers with failures first. Raftyard's own containers are left out, unless they are labeled or `all` is set. */
-export const failuresFirst = (hosts: readonly HostContainers[], all: boolean): HostContainers[] =>
-  hosts
-    .map((host) => ({
-      ...host,
-      containers: host.containers
-        .filter((one) => all || one.own !== true || rank(one) < 4)
-        .sort((a, b) => rank(a) - rank(b)),
-    }))
-    .sort((a, b) => hostRank(a) - hostRank(b));
+export { failuresFirst } from './order.js';

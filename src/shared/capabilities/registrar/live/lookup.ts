@@ -1,7 +1,8 @@
 /** Turns the containers that seem meant to provide a service into notes on its lookup. Pure. */
 import type { LookupNote } from '../../../live/lookup.js';
 import { msg, type Text } from '../../../text/index.js';
-import { failuresFirst, type HostContainers, type ListedContainer } from './containers.js';
+import type { HostContainers, ListedContainer } from './containers.js';
+import { failuresFirst } from './order.js';
 
 const MAX_NOTES = 10;
 

@@ -24,6 +24,7 @@ const WORDS: Readonly<Record<WorkloadState, Message>> = {
 
 export function stateText({ state, crash, listed }: Pick<Workload, 'state' | 'crash' | 'listed'>): Message {
   if (state === 'crashed' && crash?.restarting) return msg`Restarting`;
+  if (state === 'stopped' && listed?.state === 'restarting') return msg`Restarting`;
   if (state === 'stopped' && listed?.state === 'paused') return msg`Paused`;
   if (state === 'stopped' && listed?.exitCode !== undefined) return msg`Stopped (code ${listed.exitCode})`;
   return WORDS[state];

@@ -1,15 +1,22 @@
-/** What runs on a node, from the catalog, the problems, the document and its host's containers. Pure. */
-
+/** Decides the state of everything that runs on a node, for the table, the cards, the side panel and `raftyard containers`. Pure. */
 import { groupBy } from '../../../group-by.js';
 import type { LiveProblem, LiveServiceInstance, LiveState } from '../../../live/index.js';
 import type { JudgedInstance } from '../../../live/names/types.js';
 import { instanceHealth, withoutChecks } from '../../../live/service-health.js';
 import { isUnread } from '../../../live/status.js';
-import type { CrashedContainer } from '../../../live/types.js';
 import { oncePer } from '../../../memo.js';
 import type { PortReach } from '../../../probes/reach.js';
 import type { DraftService } from '../../../topology/index.js';
-import { type HostContainers, type ListedContainer, shownStatus } from './containers.js';
+import { type ContainerService, groupName, type ListedContainer } from './containers.js';
+import {
+  type Crash,
+  OVERTAKEN,
+  placeOf,
+  type ReportedCrash,
+  reconciled,
+  reportedCrashes,
+  type SeenContainers,
+} from './crashes.js';
 
 /** `exited`: it ended with an error, but nothing proves a crash. `gone`: it failed, and then left the catalog. */
 export const FAILURES = ['crashed', 'exited', 'critical', 'gone', 'unregistered'] as const;
@@ -33,13 +40,18 @@ export type WorkloadState = (typeof STATES)[number];
 
 export const isFailure = (state: WorkloadState): boolean => STATES.indexOf(state) < FAILURES.length;
 
-export type Crash = Omit<CrashedContainer, 'services'>;
+type Stated = { readonly state: WorkloadState };
+
+export const byState = (a: Stated, b: Stated): number => STATES.indexOf(a.state) - STATES.indexOf(b.state);
+
+/** Returns the one that stands for several replicas, or for the services of a container. */
+export const worstOf = <Item extends Stated>(all: readonly Item[]): Item | { readonly state: 'unknown' } =>
+  all.toSorted(byState)[0] ?? { state: 'unknown' };
 
 /** An instance of a service, or a container that provides none. */
 export interface Workload {
-  /** Replicas have the same name, and the same image if they provide no service. */
+  /** Its service, or else its Compose project and service, or else its container. Replicas have the same name. */
   readonly name: string;
-  readonly image?: string;
   readonly isService: boolean;
   readonly state: WorkloadState;
   /** Its container's name, if that is known. */
@@ -56,12 +68,13 @@ export interface Workload {
 }
 
 export interface Sources {
+  /** Without it, a service has the state that its host's agent reports. */
   readonly liveState: LiveState | null;
   readonly datacenter: string;
   readonly node: string;
   /** The services that the document gives the node. */
   readonly declared: readonly Pick<DraftService, 'id' | 'name'>[];
-  readonly listing?: HostContainers | undefined;
+  readonly listing?: SeenContainers | undefined;
   /** The catalog is not current; see {@link catalogState}. */
   readonly isOutdated?: boolean;
 }
@@ -90,9 +103,6 @@ export function catalogState(
   return isStale || live?.leader === null ? 'outdated' : 'current';
 }
 
-const placeOf = (one: { readonly datacenter: string; readonly node?: string }): string =>
-  `${one.datacenter}/${one.node}`;
-
 type Registered = { readonly service: string; readonly instance: LiveServiceInstance };
 type Troubled = JudgedInstance & { readonly service: string };
 
@@ -110,32 +120,43 @@ const registeredAt = oncePer((services: LiveState['services']) =>
 const troubledAt = oncePer(({ verdicts = [] }: LiveState) =>
   groupBy(
     verdicts.flatMap(({ datacenter, service, troubled }) =>
-      troubled.map((one) => ({ ...one, datacenter, service })),
+      troubled.map((instance) => ({ ...instance, datacenter, service })),
     ),
     placeOf,
   ),
 );
-const problemsAt = oncePer((problems: LiveState['problems']) => groupBy(problems, placeOf));
 const uncheckedIn = oncePer(withoutChecks);
 
-/** Returns the state of an instance that does not pass. A verdict does not report one that a mute accepts. */
-function troubledState({ standing, reported }: JudgedInstance): WorkloadState {
-  if (standing === 'failing') return reported === undefined ? 'muted' : 'critical';
-  if (standing === 'crashed') return reported === undefined ? 'muted' : 'crashed';
-  if (standing === 'reaped') return reported === undefined ? 'muted' : 'gone';
-  return standing;
+/** Returns the state of an instance in the catalog. A verdict does not report one that a mute accepts. */
+function catalogStateOf(instance: LiveServiceInstance, verdict: JudgedInstance | undefined): WorkloadState {
+  // These are about an instance that the catalog does not have.
+  if (verdict === undefined || verdict.standing === 'reaped' || verdict.standing === 'crashed')
+    return instanceHealth(instance);
+  if (verdict.standing === 'failing') return verdict.reported === undefined ? 'muted' : 'critical';
+  return verdict.standing;
+}
+
+/** Returns the state of an instance at its agent: `none` instead of `passing` without a check, and why it is out of DNS on purpose. */
+function agentStateOf({ status, checkCount, maintenance, redeploying }: ContainerService): WorkloadState {
+  if (maintenance) return 'maintenance';
+  if (redeploying) return 'redeploying';
+  return status === 'passing' && checkCount === 0 ? 'none' : status;
 }
 
 /** A port that belongs to no service counts for each service of its container, so that a row is never more private than its container. */
-function reachesOf(container: ListedContainer, service?: string): Partial<PortReach>[] {
-  const { services, ports = [], portsUnknown } = container;
+function reachesOf(container: ListedContainer, service?: string): Partial<PortReach>[] | undefined {
+  const { state, services, ports = [], portsUnknown } = container;
+  if (state === OVERTAKEN) return undefined;
   const reached = services.filter(({ reach }) => reach !== undefined);
   return [
     ...reached.filter(({ id }) => id === service),
-    ...ports.filter(({ port }) => !reached.some((one) => one.port === port)),
+    ...ports.filter(({ port }) => !reached.some((other) => other.port === port)),
     ...(portsUnknown ? [{ reach: 'unknown' as const }] : []),
   ];
 }
+
+/** Returns the instances that a container provides, or would provide if it ran. */
+const instancesOf = ({ services, defines }: ListedContainer) => defines ?? services;
 
 const crashOf = ({ id, name, state, crash }: ListedContainer): Crash => ({
   id,
@@ -144,126 +165,185 @@ const crashOf = ({ id, name, state, crash }: ListedContainer): Crash => ({
   ...((state === 'running' || state === 'restarting') && { restarting: true }),
 });
 
-/** The problems name a crash within seconds. One that is muted is only in its verdict and in the host's containers. */
-function crashes(
-  problems: readonly LiveProblem[],
-  troubled: readonly Troubled[],
-  containers: readonly ListedContainer[],
+function ofCrash(
+  container: string,
+  reports: readonly ReportedCrash[],
+  listed: ListedContainer | undefined,
 ): Workload[] {
-  const reported = problems.flatMap(({ container }) => container ?? []);
-  const listed = containers.filter(({ crash }) => crash !== undefined);
-  const judged = troubled.filter(({ standing }) => standing === 'crashed');
-  const names = new Set([...reported, ...listed].map(({ name }) => name));
-  for (const { container } of judged) if (container !== undefined) names.add(container);
-  return [...names].flatMap((container): Workload[] => {
-    const problem = reported.find(({ name }) => name === container);
-    const seen = listed.find(({ name }) => name === container);
-    const lost = judged.filter((one) => one.container === container);
-    const crash = problem ?? (seen && crashOf(seen));
-    const isProven = lost.length > 0 || (seen !== undefined && seen.crash?.cause !== 'unknown');
-    const isMuted = problem === undefined && lost.length > 0 && lost.every((one) => !one.reported);
-    const state = isMuted ? 'muted' : isProven ? 'crashed' : 'exited';
-    const services = new Set([...(problem?.services ?? []), ...lost.map(({ service }) => service)]);
-    // A container that keeps restarting has its ports between its crashes.
-    const reaches = seen && [...seen.services, ...(seen.ports ?? [])].filter(({ reach }) => reach);
-    const common = { state, container, crash, reaches, listed: seen } as const;
-    return services.size === 0
-      ? [{ ...common, name: seen ? groupName(seen) : container, isService: false }]
-      : [...services].map((name) => ({ ...common, name, isService: true }));
+  const crash = reports.find((report) => report.crash)?.crash ?? (listed && crashOf(listed));
+  const hasListedProof = listed?.crash !== undefined && listed.crash.cause !== 'unknown';
+  const isProven = hasListedProof || reports.some((report) => report.isProven);
+  const isMuted = reports.length > 0 && reports.every((report) => report.isMuted);
+  const state = isMuted ? 'muted' : isProven ? 'crashed' : 'exited';
+  // A container that keeps restarting has its ports between its crashes.
+  const reaches = listed && [...listed.services, ...(listed.ports ?? [])].filter(({ reach }) => reach);
+  const common = { state, container, crash, reaches, listed } as const;
+  const instances = listed ? instancesOf(listed) : NONE;
+  const services = new Set([
+    ...reports.flatMap((report) => report.services),
+    ...instances.map(({ name }) => name),
+  ]);
+  if (services.size === 0)
+    return [
+      { ...common, name: listed ? groupName(listed) : (reports[0]?.group ?? container), isService: false },
+    ];
+  return [...services].map((name) => ({
+    ...common,
+    name,
+    isService: true,
+    instance: instances.find((instance) => instance.name === name)?.id,
+  }));
+}
+
+/**
+ * Returns what only a container's listing shows.
+ * @param known the instances that the live state has; undefined without one
+ */
+function ofListed(listed: ListedContainer, known: ReadonlySet<string> | undefined): Workload[] {
+  const { name: container, state, services, defines = [], refused, ports = [] } = listed;
+  const idle = state === OVERTAKEN ? 'unknown' : 'stopped';
+  const ofInstance = ({ id, name }: (typeof defines)[number], state: WorkloadState): Workload => ({
+    name,
+    isService: true,
+    state,
+    container,
+    listed,
+    instance: id,
+    reaches: reachesOf(listed, id),
   });
-}
-
-/** Compose's replicas share a row. */
-const groupName = ({ name, project, composeService }: ListedContainer): string =>
-  project === undefined || composeService === undefined ? name : `${project}-${composeService}`;
-
-function withoutService(container: ListedContainer): Workload {
-  const { name, image, state, refused, ports = [] } = container;
-  return {
-    name: groupName(container),
-    listed: container,
-    image,
-    isService: false,
-    state: refused ? 'unregistered' : state === 'running' ? 'running' : 'stopped',
-    container: name,
-    ports: ports.map(({ port }) => port),
-    reaches: reachesOf(container),
-  };
-}
-
-/** Returns what only the host's containers show. The catalog is newer, so an instance that it lacks is never healthy. */
-function unregistered(containers: readonly ListedContainer[], known: ReadonlySet<string>): Workload[] {
-  return containers.flatMap((container): Workload[] => {
-    if (container.crash !== undefined) return [];
-    if (container.services.length === 0) return container.own ? [] : [withoutService(container)];
-    return container.services
-      .filter(({ id }) => !known.has(id))
+  if (defines.length > 0)
+    return defines
+      .filter(({ id }) => state !== OVERTAKEN || !known?.has(id))
+      .map((instance) => ofInstance(instance, idle));
+  if (services.length > 0)
+    return services
+      .filter(({ id }) => !known?.has(id))
       .map((service) => {
-        const status = shownStatus(service);
-        return {
-          name: service.name,
-          isService: true,
-          state: status === 'unregistered' || status === 'redeploying' ? status : 'unknown',
-          container: container.name,
-          listed: container,
-          instance: service.id,
-          reaches: reachesOf(container, service.id),
-        };
+        const atAgent = agentStateOf(service);
+        // The catalog is newer, so an instance that it lacks is never healthy.
+        const holds = known === undefined || atAgent === 'unregistered' || atAgent === 'redeploying';
+        return ofInstance(service, holds ? atAgent : 'unknown');
       });
-  });
+  return [
+    {
+      name: groupName(listed),
+      isService: false,
+      state: refused ? 'unregistered' : state === 'running' ? 'running' : idle,
+      container,
+      listed,
+      ports: ports.map(({ port }) => port),
+      reaches: reachesOf(listed),
+    },
+  ];
 }
 
 const NONE: readonly never[] = [];
 
+/** Returns the workloads of a container that was read without a live state. It has at least one. */
+export const workloadsIn = (listed: ListedContainer): Workload[] =>
+  listed.crash === undefined ? ofListed(listed, undefined) : ofCrash(listed.name, NONE, listed);
+
+const isApplication = ({ own, services, crash }: ListedContainer): boolean =>
+  own !== true || services.length > 0 || crash !== undefined;
+
 /** Returns the workloads of a node, without Raftyard's own containers. */
-export function workloadsOf({
-  liveState,
-  datacenter,
-  node,
-  declared,
-  listing,
-  isOutdated,
-}: Sources): Workload[] {
-  const planned = (known?: ReadonlySet<string>): Workload[] =>
+export function workloadsOf(sources: Sources): Workload[] {
+  const { liveState, datacenter, declared, listing, isOutdated = false } = sources;
+  const planned = (state: WorkloadState, known?: ReadonlySet<string>): Workload[] =>
     declared
       .filter(({ id = '', name }) => name && !known?.has(id))
-      .map(({ name = '' }) => ({ name, isService: true, state: known ? 'planned' : 'unknown' }));
-  if (liveState === null) return planned();
-  const place = placeOf({ datacenter, node });
+      .map(({ name = '' }) => ({ name, isService: true, state }));
+  if (liveState === null)
+    return [
+      ...(listing?.containers ?? NONE).filter(isApplication).flatMap(workloadsIn),
+      ...planned('unknown'),
+    ];
+
+  const place = placeOf(sources);
   const registered: readonly Registered[] = registeredAt(liveState.services).get(place) ?? NONE;
   const troubled: readonly Troubled[] = troubledAt(liveState).get(place) ?? NONE;
-  const problems = problemsAt(liveState.problems).get(place) ?? NONE;
-  const crashed = crashes(problems, troubled, listing?.containers ?? NONE);
-  const containers = (listing?.containers ?? NONE).filter(
-    ({ name }) => !crashed.some(({ container }) => container === name),
+  const registeredIds = new Set(registered.map(({ instance }) => instance.id));
+  const { reported, containers } = reconciled(
+    reportedCrashes(liveState).get(place) ?? NONE,
+    listing,
+    registeredIds,
   );
-  const judged = new Map(troubled.map((one) => [one.id, one]));
-  const owners = new Map(containers.flatMap((one) => one.services.map(({ id }) => [id, one] as const)));
+
+  const reports = groupBy(reported, ({ name }) => name);
+  const byName = new Map(containers.map((container) => [container.name, container]));
+  const crashedNames = new Set([
+    ...reports.keys(),
+    ...containers.flatMap(({ name, crash }) => (crash ? name : [])),
+  ]);
+  const crashed = [...crashedNames].flatMap((name) =>
+    ofCrash(name, reports.get(name) ?? NONE, byName.get(name)),
+  );
+  const others = containers.filter(
+    (container) => isApplication(container) && !crashedNames.has(container.name),
+  );
+
+  const owners = new Map(
+    others.flatMap((container) =>
+      (container.state === OVERTAKEN ? instancesOf(container) : container.services).map(
+        ({ id }) => [id, container] as const,
+      ),
+    ),
+  );
+  const verdicts = new Map(troubled.map((instance) => [instance.id, instance]));
+  // The catalog has a container that keeps restarting between its crashes.
+  const belongsToCrash = (id: string): boolean =>
+    crashedNames.has(verdicts.get(id)?.container ?? '') ||
+    (!owners.has(id) && crashed.some(({ instance, crash }) => instance === id && crash?.restarting));
   const isUnchecked = uncheckedIn(liveState).has(datacenter);
-  const inCatalog = registered.flatMap(({ service, instance }): Workload[] => {
-    const [verdict, owner] = [judged.get(instance.id), owners.get(instance.id)];
-    if (verdict?.standing === 'crashed') return [];
-    const isJudged = verdict !== undefined && verdict.standing !== 'reaped';
-    const state = isUnchecked ? 'unknown' : isJudged ? troubledState(verdict) : instanceHealth(instance);
-    const reaches = owner && reachesOf(owner, instance.id);
-    return [
-      {
+  const inCatalog = registered
+    .filter(({ instance }) => !belongsToCrash(instance.id))
+    .map(({ service, instance }): Workload => {
+      const owner = owners.get(instance.id);
+      const state = isUnchecked ? 'unknown' : catalogStateOf(instance, verdicts.get(instance.id));
+      return {
         name: service,
         isService: true,
-        state,
+        // Outdated data proves no health. A failure is still the last thing that is known.
+        state: isOutdated && !isFailure(state) ? 'unknown' : state,
         container: owner?.name,
         listed: owner,
         instance: instance.id,
-        reaches,
-      },
-    ];
+        reaches: owner && reachesOf(owner, instance.id),
+      };
+    });
+
+  const reaped = troubled.filter(({ standing, reported }) => standing === 'reaped' && reported !== undefined);
+  const gone = reaped.map(({ service, id }): Workload => {
+    const owner = owners.get(id);
+    return {
+      name: service,
+      isService: true,
+      state: 'gone',
+      container: owner?.name,
+      listed: owner,
+      instance: id,
+    };
   });
-  const known = new Set([...registered.map(({ instance }) => instance.id), ...judged.keys()]);
-  const gone = troubled
-    .filter(({ standing, reported }) => standing === 'reaped' && reported !== undefined)
-    .map(({ service }): Workload => ({ name: service, isService: true, state: 'gone' }));
-  const all = [...crashed, ...inCatalog, ...gone, ...unregistered(containers, known), ...planned(known)];
-  return all.map((workload) =>
-    isOutdated && !isFailure(workload.state) ? { ...workload, state: 'unknown' } : workload,
+  const known = new Set([...registeredIds, ...reaped.map(({ id }) => id)]);
+  return [
+    ...crashed,
+    ...inCatalog,
+    ...gone,
+    ...others.flatMap((container) => ofListed(container, known)),
+    ...planned(isOutdated ? 'unknown' : 'planned', known),
+  ];
+}
+
+/** Returns the number of a cluster's containers that have crashed. It needs no listing, but agrees with those that are given. */
+export function crashCount(liveState: LiveState, listings: readonly SeenContainers[]): number {
+  const listed = new Map(listings.map((listing) => [placeOf(listing), listing]));
+  const reported = [...reportedCrashes(liveState).values()].map(([first]) => first);
+  const withCrash = listings.filter(({ containers }) => containers.some(({ crash }) => crash));
+  const places = new Map([...reported, ...withCrash].map((place) => [placeOf(place), place]));
+  const crashed = [...places].flatMap(([place, { datacenter, node = '' }]) =>
+    workloadsOf({ liveState, datacenter, node, declared: NONE, listing: listed.get(place) })
+      .filter(({ state }) => state === 'crashed' || state === 'exited')
+      .map(({ container }) => `${place}/${container}`),
   );
+  return new Set(crashed).size;
 }

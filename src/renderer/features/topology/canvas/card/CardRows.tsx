@@ -1,15 +1,15 @@
 import { CircleHelp, Globe, Lock } from 'lucide-react';
 import type { MouseEvent } from 'react';
-import type { Crash } from '../../../../../shared/capabilities/registrar/live/workloads.js';
+import type { Crash } from '../../../../../shared/capabilities/registrar/live/crashes.js';
 import { msg } from '../../../../../shared/text/index.js';
 import { useSay } from '../../../../i18n/index.js';
 import { useUi } from '../../../../stores/ui.js';
 import { CrashButtons } from '../../../../ui/CrashButtons.js';
+import { StateMark, toneOfState } from '../../../../ui/container/StateMark.js';
 import { useAge } from '../../../../ui/last-known.js';
-import { Dot } from '../../../../ui/parts.js';
 import type { CardData } from '../graph.js';
 import { type CardList, hasFoot, type Row, type RowReach } from './card-rows.js';
-import { EXPOSURES, exposureText, footText, rowText, stateText, toneOfState } from './row-text.js';
+import { EXPOSURES, exposureText, footText, rowState, rowText } from './row-text.js';
 import styles from './rows.module.css';
 
 /** Keeps two quick clicks on a button from counting as a double click on the card. */
@@ -38,6 +38,7 @@ function CardRow({ row, host }: { readonly row: Row; readonly host: string | und
   const { name, rest, replicas, affected, state, reach, crash } = row;
   const tone = toneOfState(state);
   const words = rowText(row, say);
+  const isAllPassing = state === 'passing' && affected === replicas;
   return (
     <li
       className={styles.row}
@@ -48,13 +49,13 @@ function CardRow({ row, host }: { readonly row: Row; readonly host: string | und
     >
       <span className="visually-hidden">{words}</span>
       <div className={styles.line} title={words} aria-hidden>
-        {tone === 'muted' ? <span className={styles.ring} /> : <Dot tone={tone} size={7} />}
+        <StateMark state={state} size={12} />
         <span className={styles.name}>
           <strong>{name}</strong>
           <span className="mono">{rest}</span>
         </span>
         {replicas > 1 && affected === replicas && <span className={styles.note}>×{replicas}</span>}
-        {state !== 'passing' && <span className={styles.state}>{stateText(row, say)}</span>}
+        {!isAllPassing && <span className={styles.state}>{rowState(row, say)}</span>}
         {reach !== undefined && <Exposure reach={reach} />}
       </div>
       {crash !== undefined && host !== undefined && (

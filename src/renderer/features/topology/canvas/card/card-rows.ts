@@ -1,17 +1,20 @@
 /** The rows of a card: which workloads it lists, in which order, and how high that makes it. Pure. */
 
+import type { Crash } from '../../../../../shared/capabilities/registrar/live/crashes.js';
+import { stateText } from '../../../../../shared/capabilities/registrar/live/state-text.js';
 import {
-  type Crash,
   isFailure,
   STATES,
   type Workload,
   type WorkloadState,
+  worstOf,
 } from '../../../../../shared/capabilities/registrar/live/workloads.js';
 import { groupBy } from '../../../../../shared/group-by.js';
 import type { LiveState } from '../../../../../shared/live/index.js';
 import { serviceAddress } from '../../../../../shared/live/service-address.js';
 import { oncePer } from '../../../../../shared/memo.js';
 import type { PortReach, Reach } from '../../../../../shared/probes/reach.js';
+import type { Message } from '../../../../../shared/text/index.js';
 import { LIST } from '../layout.js';
 
 const MAX_ROWS = 5;
@@ -34,6 +37,7 @@ export interface Row {
   /** The worst state of its replicas, and the number of those that are in it. */
   readonly state: WorkloadState;
   readonly affected: number;
+  readonly stateText: Message;
   /** The widest of its ports; absent if it has none, or if they are not read. */
   readonly reach: RowReach | undefined;
   /** Its first crashed container. */
@@ -52,8 +56,6 @@ export interface ListContext {
   readonly liveState: LiveState | null;
   readonly datacenter: string;
   readonly node: string;
-  /** The states in the catalog may be outdated. */
-  readonly stale: boolean;
   readonly unread: CardList['unread'];
 }
 
@@ -105,38 +107,33 @@ function restOf(
   return first === undefined ? '' : `:${first}${others.length === 0 ? '' : ` +${others.length}`}`;
 }
 
-const worstOf = (all: readonly { readonly state: WorkloadState }[]): WorkloadState =>
-  STATES.find((state) => all.some((one) => one.state === state)) ?? 'unknown';
-
-/** Outdated data proves no health. A failure is still the last thing that is known. */
-const shownState = (state: WorkloadState, stale: boolean): WorkloadState =>
-  stale && !isFailure(state) ? 'unknown' : state;
-
-const keyOf = ({ isService, name, image = '' }: Workload): string => `${isService} ${name} ${image}`;
+const keyOf = ({ isService, name }: Workload): string => `${isService} ${name}`;
 
 function rowOf(replicas: readonly [Workload, ...Workload[]], context: ListContext): Row {
   const [{ name, isService, container }] = replicas;
-  const states = replicas.map(({ state }) => ({ state: shownState(state, context.stale) }));
-  const state = worstOf(states);
+  const worst = worstOf(replicas);
   return {
     key: keyOf(replicas[0]),
     name: !isService && replicas.length === 1 ? (container ?? name) : name,
     isService,
     rest: restOf(replicas, context),
     replicas: replicas.length,
-    state,
-    affected: states.filter((one) => one.state === state).length,
+    state: worst.state,
+    affected: replicas.filter(({ state }) => state === worst.state).length,
+    stateText: stateText(worst),
     reach: reachOf(replicas, context),
-    crash: replicas.find((one) => one.crash !== undefined && isFailure(one.state))?.crash,
+    crash: replicas.find(({ crash, state }) => crash !== undefined && isFailure(state))?.crash,
   };
 }
 
-/** Failures come first, then warnings, then open ports. Containers that nobody can call come last. */
+/** Failures come first, then warnings, then named services, then other containers. Within those two, open ports come first. */
 function rankOf({ state, reach, isService }: Row): number {
   if (isFailure(state) || state === 'warning') return STATES.indexOf(state) - STATES.length;
-  if (state === 'stopped') return 3;
-  if (reach === undefined) return isService ? 1 : 2;
-  return OPEN.includes(reach.reach) ? 0 : 1;
+  if (state === 'stopped') return 5;
+  const isOpen = reach !== undefined && OPEN.includes(reach.reach);
+  if (isService) return isOpen ? 0 : 1;
+  if (isOpen) return 2;
+  return reach === undefined ? 4 : 3;
 }
 
 const byName = new Intl.Collator('en', { numeric: true });
@@ -155,7 +152,7 @@ export function listOf(workloads: readonly Workload[], context: ListContext): Ca
   });
   const rest = all.slice(rows.length);
   const isAllPassing = rest.every(({ state }) => state === 'passing');
-  const state = isAllPassing ? 'passing' : worstOf(rest.filter((row) => row.state !== 'passing'));
+  const state = isAllPassing ? 'passing' : worstOf(rest.filter((row) => row.state !== 'passing')).state;
   return {
     rows,
     more: rest.length === 0 ? undefined : { count: rest.length, state },

@@ -12,7 +12,7 @@ import type { Names } from '../flow.js';
 import type { AreaData, CardData } from '../graph.js';
 import { causeText } from './causes.js';
 import type { AreaServices } from './node-workloads.js';
-import { stateText } from './row-text.js';
+import { rowState } from './row-text.js';
 
 interface StatusLine {
   readonly tone: Tone;
@@ -232,9 +232,7 @@ export function compactTone(data: CardData): Tone {
 /** Returns what a card says about its workloads. Screen readers find the rows themselves in its list. */
 export function workloadsText({ list, count }: CardData, say: Say): string[] {
   if (list !== undefined)
-    return list.rows.map((row) =>
-      row.state === 'passing' ? row.name : `${row.name} ${stateText(row, say)}`,
-    );
+    return list.rows.map((row) => (row.state === 'passing' ? row.name : `${row.name} ${rowState(row, say)}`));
   if (count === undefined) return [];
   const { all, failing } = count;
   const instances = plural(all, msg`1 instance`, msg`${all} instances`);

@@ -1,18 +1,16 @@
 /** What the cards and areas show of the services and containers in a view. Pure. */
 
 import {
+  catalogState,
   isFailure,
   type Sources,
   workloadsOf,
 } from '../../../../../shared/capabilities/registrar/live/workloads.js';
-import type { LiveProblem } from '../../../../../shared/live/index.js';
 import { judgedServices } from '../../../../../shared/live/service-health.js';
-import { isUnread } from '../../../../../shared/live/status.js';
-import { oncePer } from '../../../../../shared/memo.js';
 import type { DraftNode } from '../../../../../shared/topology/index.js';
 import type { PlacedArea } from '../arrange.js';
 import { LIST_CARD } from '../layout.js';
-import { liveOf, staleIn, type View } from '../view.js';
+import type { View } from '../view.js';
 import { type CardList, listOf } from './card-rows.js';
 
 export interface NodeWorkloads {
@@ -29,42 +27,36 @@ export interface AreaServices {
 
 type Place = Pick<DraftNode, 'name' | 'host' | 'services'>;
 
-const sourcesOf = ({ name = '', services }: Place, area: PlacedArea, { liveState }: View): Sources => ({
-  liveState,
-  datacenter: area.draft.name ?? '',
-  node: name,
-  declared: services,
-});
-
-/** The live state keeps the last answers of a datacenter that cannot be read. */
-const unreadIn = oncePer(
-  (problems: readonly LiveProblem[]) =>
-    new Set(
-      problems.flatMap((one) => (isUnread(one) && one.code !== 'access-limited' ? one.datacenter : [])),
-    ),
-);
-
-function catalogOf(view: View, area: PlacedArea): 'current' | 'outdated' | 'unread' {
-  if (view.liveState !== null && unreadIn(view.liveState.problems).has(area.draft.name ?? ''))
-    return 'unread';
-  // Without a leader, the catalog keeps the last results.
-  return staleIn(view, area) || liveOf(view, area)?.leader === null ? 'outdated' : 'current';
+function sourcesOf({ name = '', host = '', services }: Place, area: PlacedArea, view: View): Sources {
+  const listing = view.containers?.get(host);
+  return {
+    liveState: view.liveState,
+    datacenter: area.draft.name ?? '',
+    node: name,
+    declared: services,
+    listing: listing === 'failed' ? undefined : listing,
+    isOutdated: catalogOf(view, area) !== 'current',
+  };
 }
+
+const catalogOf = ({ liveState, watching }: View, area: PlacedArea) =>
+  catalogState(liveState, area.draft.name ?? '', watching);
 
 export function listAt(place: Place, area: PlacedArea, view: View): CardList {
   const read = view.containers?.get(place.host ?? '');
   const catalog = catalogOf(view, area);
   const unread =
     read === 'failed' ? 'containers' : catalog === 'unread' && read === undefined ? 'services' : undefined;
-  const sources = { ...sourcesOf(place, area, view), listing: read === 'failed' ? undefined : read };
-  return listOf(workloadsOf(sources), { ...sources, stale: catalog !== 'current', unread });
+  const sources = sourcesOf(place, area, view);
+  return listOf(workloadsOf(sources), { ...sources, unread });
 }
 
 /** Returns what a card shows of its workloads. */
 export function workloadsAt(place: Place, area: PlacedArea, view: View, compact: boolean): NodeWorkloads {
   if (area.card !== LIST_CARD) return {};
   if (!compact) return { list: listAt(place, area, view) };
-  const all = workloadsOf(sourcesOf(place, area, view));
+  // The count must not change when the card opens, and its containers are read.
+  const all = workloadsOf({ ...sourcesOf(place, area, view), listing: undefined });
   const failing = all.filter(({ state }) => isFailure(state)).length;
   return all.length === 0 ? {} : { count: { all: all.length, failing } };
 }

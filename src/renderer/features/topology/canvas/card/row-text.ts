@@ -1,10 +1,6 @@
 /** The words and colors of a card's rows. Pure. */
 
-import {
-  isFailure,
-  type WorkloadState,
-} from '../../../../../shared/capabilities/registrar/live/workloads.js';
-import { NO_CHECK } from '../../../../../shared/live/index.js';
+import { isFailure } from '../../../../../shared/capabilities/registrar/live/workloads.js';
 import type { Reach } from '../../../../../shared/probes/reach.js';
 import { reachText } from '../../../../../shared/probes/reach-text.js';
 import { type Message, msg } from '../../../../../shared/text/index.js';
@@ -12,30 +8,9 @@ import type { Say } from '../../../../i18n/index.js';
 import type { Tone } from '../../../../ui/parts.js';
 import type { CardList, Row, RowReach } from './card-rows.js';
 
-const STATE_WORDS: Readonly<Record<WorkloadState, readonly [Tone, Message]>> = {
-  crashed: ['bad', msg`Crashed`],
-  exited: ['bad', msg`Exited`],
-  critical: ['bad', msg`Critical`],
-  gone: ['bad', msg`Gone`],
-  unregistered: ['warn', msg`Not registered`],
-  warning: ['warn', msg`Warning`],
-  unknown: ['muted', msg`Unknown`],
-  muted: ['muted', msg`Muted`],
-  maintenance: ['muted', msg`In maintenance`],
-  redeploying: ['muted', msg`Redeploying`],
-  waiting: ['muted', msg`Waiting`],
-  planned: ['muted', msg`Not registered`],
-  none: ['muted', NO_CHECK],
-  running: ['muted', msg`Not in DNS`],
-  passing: ['good', msg`Passing`],
-  stopped: ['muted', msg`Not running`],
-};
-
-export const toneOfState = (state: WorkloadState): Tone => STATE_WORDS[state][0];
-
 /** Returns a row's state, with its share if the replicas differ: `Crashed 1/12`. */
-export function stateText({ state, affected, replicas }: Row, say: Say): string {
-  const word = say(STATE_WORDS[state][1]);
+export function rowState({ stateText, affected, replicas }: Row, say: Say): string {
+  const word = say(stateText);
   return affected === replicas ? word : `${word} ${affected}/${replicas}`;
 }
 
@@ -66,7 +41,7 @@ export function rowText(row: Row, say: Say): string {
   return [
     name + rest,
     ...(replicas > 1 ? [say(msg`${replicas} instances`)] : []),
-    stateText(row, say),
+    rowState(row, say),
     ...(reach === undefined ? [] : [say(reachText(reach.reach, reach.admitted))]),
   ].join(', ');
 }

@@ -1,0 +1,148 @@
+/** The state of a container, where the live state and the list of its host's containers may differ in age. */
+import { describe, expect, it } from 'vitest';
+import type { ListedContainer } from '../../../src/shared/capabilities/registrar/live/containers.js';
+import { knownCrashesAt } from '../../../src/shared/capabilities/registrar/live/crashes.js';
+import { stateText } from '../../../src/shared/capabilities/registrar/live/state-text.js';
+import {
+  crashCount,
+  workloadsIn,
+  workloadsOf,
+} from '../../../src/shared/capabilities/registrar/live/workloads.js';
+import type { LiveState } from '../../../src/shared/live/index.js';
+import { statusOf } from '../../../src/shared/live/status.js';
+import type { HostSurvey } from '../../../src/shared/live/survey.js';
+import { complete } from '../../../src/shared/reading.js';
+import { english, msg } from '../../../src/shared/text/index.js';
+import { healthy, hostSurvey, liveStateOf, withReadings, withSurvey } from './fixture.js';
+
+const PLACE = { datacenter: 'dc1', node: 'node1' };
+const INSTANCE = {
+  service: 'mailer',
+  id: 'mailer-1',
+  node: 'node1',
+  address: '192.0.2.1',
+  port: 80,
+  tags: [],
+};
+const CHECK = { ...INSTANCE, name: 'http', status: 'passing', output: 'ok', serviceId: INSTANCE.id } as const;
+
+function live(found: Partial<HostSurvey>, isRegistered = false): LiveState {
+  const seen = withReadings(healthy(), {
+    instances: complete(isRegistered ? [INSTANCE] : []),
+    checks: complete([{ ...CHECK, ...(!isRegistered && { id: 'serfHealth', service: '', serviceId: '' }) }]),
+  });
+  return liveStateOf(withSurvey(seen, { hosts: [hostSurvey('node1', found)] }));
+}
+
+const CRASH = { id: 'a', name: 'shop-mailer-1', exitCode: 1 };
+const mailerCrashed = (endedAt: number): LiveState =>
+  live({
+    failedContainers: complete([
+      {
+        ...CRASH,
+        endedAt,
+        kind: 'crash',
+        message: msg`crashed`,
+        services: ['mailer'],
+        instances: [INSTANCE.id],
+      },
+    ]),
+  });
+const QUIET = live({});
+const PASSES = live({}, true);
+const CRASHED = mailerCrashed(1000);
+const WORKER_CRASHED = live({
+  crashedWorkers: [{ ...PLACE, ...CRASH, group: 'shop-mailer', endedAt: 1000 }],
+});
+
+const container = (more: Partial<ListedContainer>): ListedContainer => ({
+  ...{ id: 'a', name: 'shop-mailer-1', project: 'shop', composeService: 'mailer', image: 'mailer:1' },
+  ...{ state: 'running', services: [], refused: false },
+  ...more,
+});
+const FAILED = { state: 'exited', exitCode: 1, crash: { cause: 'failed', exitCode: 1 } } as const;
+const defines = [{ id: INSTANCE.id, name: 'mailer' }];
+const SERVING = container({ services: [{ ...INSTANCE, name: 'mailer', status: 'passing', checkCount: 1 }] });
+const DEAD = container({ ...FAILED, defines });
+const STOPPED = container({ state: 'exited', exitCode: 143, defines });
+
+/** @param atRead the live state when the containers were read */
+const listingOf = (listed: readonly ListedContainer[], atRead: LiveState) => ({
+  ...{ ...PLACE, host: 'host-node1', registrar: 'running' as const, stale: [] },
+  containers: listed,
+  knownCrashes: knownCrashesAt(atRead, PLACE),
+});
+
+const shown = (liveState: LiveState, listing?: Parameters<typeof workloadsOf>[0]['listing']): string[] =>
+  workloadsOf({ ...PLACE, liveState, declared: [], listing }).map(
+    (workload) =>
+      `${workload.name} ${english(stateText(workload))}${workload.listed?.crash ? ', listed' : ''}`,
+  );
+
+describe('the newer reading wins', () => {
+  it.each<[string, LiveState, ListedContainer[], LiveState, string[], number]>([
+    ['both have the crash', CRASHED, [DEAD], CRASHED, ['mailer Crashed, listed'], 1],
+    ['it crashed after the listing', PASSES, [SERVING], CRASHED, ['mailer Crashed'], 1],
+    ['only the listing has the crash yet', QUIET, [DEAD], QUIET, ['mailer Crashed, listed'], 1],
+    ['it was started after the listing', CRASHED, [DEAD], PASSES, ['mailer Passing'], 0],
+    ['it was started, and is not registered yet', CRASHED, [DEAD], QUIET, ['mailer Unknown'], 0],
+    ['Docker restarted it before the live state knew', QUIET, [DEAD], PASSES, ['mailer Passing'], 0],
+    ['it was started before the listing', CRASHED, [SERVING], CRASHED, ['mailer Unknown'], 0],
+    ['it crashed again after that', CRASHED, [SERVING], mailerCrashed(2000), ['mailer Crashed'], 1],
+    ['it was removed before the listing', CRASHED, [], CRASHED, [], 0],
+    ['it was stopped', QUIET, [STOPPED], QUIET, ['mailer Stopped (code 143)'], 0],
+    ['it was stopped, and started after the listing', QUIET, [STOPPED], PASSES, ['mailer Passing'], 0],
+    [
+      'a worker crashed after the listing',
+      QUIET,
+      [container({})],
+      WORKER_CRASHED,
+      ['shop-mailer Crashed'],
+      1,
+    ],
+    [
+      'a worker was started before it',
+      WORKER_CRASHED,
+      [container({})],
+      WORKER_CRASHED,
+      ['shop-mailer Running'],
+      0,
+    ],
+    ['a worker was started after it', WORKER_CRASHED, [container(FAILED)], QUIET, ['shop-mailer Unknown'], 0],
+  ])('%s', (_, atRead, listed, now, states, count) => {
+    const listing = listingOf(listed, atRead);
+    expect([shown(now, listing), crashCount(now, [listing])]).toEqual([states, count]);
+  });
+
+  it('but a catalog that no registrar maintains does not end a crash', () => {
+    expect(shown(PASSES, { ...listingOf([DEAD], PASSES), registrar: 'stopped' })).toContain(
+      'mailer Crashed, listed',
+    );
+  });
+});
+
+it('knows a crashed worker without a listing, and leaves it out of the status', () => {
+  expect([shown(WORKER_CRASHED), crashCount(WORKER_CRASHED, [])]).toEqual([['shop-mailer Crashed'], 1]);
+  expect(statusOf(WORKER_CRASHED)).toEqual(statusOf(QUIET));
+});
+
+it.each<[ListedContainer, string]>([
+  [container({}), 'Running'],
+  [container({ state: 'paused' }), 'Paused'],
+  [container({ state: 'created' }), 'Not running'],
+  [container({ state: 'exited', exitCode: 137 }), 'Stopped (code 137)'],
+  [container(FAILED), 'Crashed'],
+  [container({ state: 'restarting', crash: { cause: 'restart-loop', exitCode: 1 } }), 'Restarting'],
+  [container({ ...FAILED, defines, crash: { cause: 'unknown', exitCode: 255 } }), 'Exited'],
+])('gives the CLI and the window one state (%#)', (listed, state) => {
+  const inWindow = workloadsOf({
+    ...PLACE,
+    liveState: QUIET,
+    declared: [],
+    listing: listingOf([listed], QUIET),
+  });
+  expect([...workloadsIn(listed), ...inWindow].map(stateText).map((text) => english(text))).toEqual([
+    state,
+    state,
+  ]);
+});
