@@ -129,10 +129,8 @@ describe('the lifecycle of a cluster in the app', () => {
     expect(changed).toBe(403);
   });
 
-  it('shows services, the Raft configuration and logs', async ({ page, main, logs, services }) => {
+  it('shows services, the Raft configuration and logs', async ({ page, main, logs }) => {
     await main.show('Services');
-    await page.getByTestId('containers').waitFor();
-    await services.tab('Catalog');
     await page.getByTestId('service-consul').waitFor();
     await main.show('Metrics');
     await page.getByTestId('raft-dc1').waitFor();
@@ -160,9 +158,10 @@ describe('the lifecycle of a cluster in the app', () => {
     expect(await findings(page)).toEqual([]);
   });
 
-  it('shows a container that registers itself, and then fails its check', async ({ page }) => {
+  it('shows a container that registers itself, and then fails its check', async ({ page, overview }) => {
     await tryExampleService(await rangeDocument(), async () => {
-      await page.getByTestId('overview').getByText('1 of 2 healthy').first().waitFor({ timeout: 30_000 });
+      await overview.cellIn('critical', 'hello', 'docker02').waitFor({ timeout: 30_000 });
+      await overview.cellIn('passing', 'hello', 'docker01').waitFor();
       expect(await page.getByTestId('next-command').count()).toBe(0);
     });
   });

@@ -26,10 +26,11 @@ export async function discovery(ui, shoot, hosts) {
     for (const [name, port] of Object.entries(SERVICES[index]))
       await run(`docker run -d --name ${name}${index + 1} -p ${port}:80 -l SERVICE_NAME=${name} -l SERVICE_CHECK_HTTP=/ \
         ${REGISTRAR_IMAGE} node -e 'require("http").createServer((_, page) => page.end()).listen(80)'`);
+  const instances = SERVICES.flatMap(Object.keys).length;
   await ui
-    .part('overview-services')
-    .getByText(/^(\d)( of |\/)\1 /)
-    .nth(2)
+    .part('service-table')
+    .locator('[data-state="passing"]')
+    .nth(instances - 1)
     .waitFor();
   await shoot('overview');
   await ui.menu('view-topology');

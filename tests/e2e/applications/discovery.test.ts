@@ -8,21 +8,17 @@ import { appOnRange } from '../fixture.js';
 const it = appOnRange();
 
 more.describe('a cluster without service discovery', () => {
-  it('gets it with one action and one plan', { timeout: 900_000 }, async ({
-    page,
-    main,
-    overview,
-    plan,
-    services,
-  }) => {
+  it('gets it with one action and one plan', { timeout: 900_000 }, async ({ page, main, overview, plan }) => {
     await plan.make();
     expect(await plan.apply()).toBe('done');
     await main.healthy();
     const action = page.getByRole('button', { name: 'Set up service discovery…' });
-    await main.show('Services');
-    await services.tab('Containers');
-    await page.getByTestId('containers').locator(action).waitFor();
     await main.show('Overview');
+    await overview.button('Show containers').click();
+    await page.getByTestId('service-table').getByTestId('cell-docker02').click();
+    await overview.panel.getByText('No registrar').waitFor();
+    await overview.button('Hide containers').click();
+    await page.getByTestId('service-table').waitFor({ state: 'detached' });
     await overview.button('Set up service discovery…').click();
     await page
       .getByTestId('permissions')
@@ -50,15 +46,20 @@ more.describe('a cluster without service discovery', () => {
     await newest.filter({ hasText: 'stopped working' }).waitFor();
   });
 
-  it('offers the plan in a lookup from a container on that host', async ({ page, main, services }) => {
+  it('offers the plan in a lookup from a container on that host', async ({
+    page,
+    main,
+    overview,
+    services,
+  }) => {
     const topology = await rangeDocument();
     await rootScript(
       topology,
       'docker02',
       `docker run -d --name shop --stop-signal SIGKILL --entrypoint sleep ${topology.image} 600`,
     );
+    await (await overview.open('shop')).getByText('resolver is not working').waitFor();
     await main.show('Services');
-    await page.getByTestId('container-shop').getByText('resolver is not working').waitFor();
     await services.tab('Look up');
     await services.choose('From host', 'docker02');
     await services.lookUp('consul.service.consul');

@@ -37,7 +37,7 @@ it('deploys the default cluster', { timeout: 400_000 }, async ({ main, plan, que
   await main.healthy();
 });
 
-it('keeps a port private in at most 87 words, without a warning', async ({ page, main, plan, services }) => {
+it('keeps a port private in at most 87 words, without a warning', async ({ page, main, plan, overview }) => {
   // An address for documentation counts as public. Nothing is sent to it.
   await rootScript(
     await rangeDocument(),
@@ -48,9 +48,9 @@ it('keeps a port private in at most 87 words, without a warning', async ({ page,
   onTestFinished(async () => {
     await rootScript(await rangeDocument(), 'docker01', 'ip addr del 203.0.113.5/32 dev eth0');
   });
-  await main.show('Services');
-  await services.tab('Containers');
-  await page.getByTestId('reach-cache').getByTestId('keep-private').click({ timeout: 60_000 });
+  await main.show('Overview');
+  await overview.row('cache').getByRole('button', { name: 'Who can connect' }).click({ timeout: 60_000 });
+  await page.getByRole('menu').getByTestId('keep-private').click();
   await plan.heading.getByText('containers will reach cache (6379)').waitFor({ timeout: 120_000 });
   const words = await wordsIn(page.locator('main'));
   expect(words.length, words.join(' ')).toBeLessThanOrEqual(87);

@@ -1,4 +1,5 @@
 import type { Locator } from 'playwright';
+import type { WorkloadState } from '../../../src/shared/capabilities/registrar/live/workloads.js';
 import { MainPage } from './main.js';
 import { PlanPage } from './plan.js';
 import { Screen } from './screen.js';
@@ -15,6 +16,38 @@ export class OverviewPage extends Screen {
 
   node(name: string): Locator {
     return this.page.getByTestId(`overview-${name}`);
+  }
+
+  /** A row of the table of services. */
+  row(name: string): Locator {
+    return this.page.getByTestId(`service-row-${name}`);
+  }
+
+  cell(row: string, host = 'docker01'): Locator {
+    return this.row(row).getByTestId(`cell-${host}`);
+  }
+
+  /** The cell, once its worst replica is in that state. */
+  cellIn(state: WorkloadState, row: string, host?: string): Locator {
+    return this.cell(row, host).and(this.page.locator(`[data-state="${state}"]`));
+  }
+
+  get panel(): Locator {
+    return this.page.getByTestId('table-panel');
+  }
+
+  /** Opens the Overview with the panel of a row, and returns the panel. */
+  async open(row: string): Promise<Locator> {
+    await new MainPage(this).show('Overview');
+    await this.row(row).getByRole('rowheader').click({ timeout: 60_000 });
+    return this.panel;
+  }
+
+  /** Opens the Overview with all its problems, which the table folds. */
+  async showProblems(): Promise<void> {
+    await new MainPage(this).show('Overview');
+    const toggle = this.page.getByTestId('expand-problems');
+    if ((await toggle.getAttribute('aria-expanded')) === 'false') await toggle.click();
   }
 
   button(name: string | RegExp): Locator {

@@ -1,4 +1,4 @@
-/** The operation behind `raftyard containers` and the Containers page. */
+/** The operation behind `raftyard containers` and the window's table. */
 
 import type { ClusterContainers } from '../../../shared/capabilities/registrar/live/containers.js';
 import { withProjectRemarks } from '../../../shared/capabilities/registrar/live/projects.js';

@@ -1,5 +1,5 @@
 /** What the cells of the table say. */
-import { EqualNot, TriangleAlert } from 'lucide-react';
+import { TriangleAlert } from 'lucide-react';
 import { stateText } from '../../../../shared/capabilities/registrar/live/state-text.js';
 import { type TableColumn, troubleOf } from '../../../../shared/capabilities/registrar/live/table-columns.js';
 import type { TableCell, TableRow } from '../../../../shared/capabilities/registrar/live/table-rows.js';
@@ -41,15 +41,17 @@ export function ColumnTitle({ column }: { readonly column: TableColumn }) {
   );
 }
 
-export function RowTitle({ row: { name, address, versionCount } }: { readonly row: TableRow }) {
+export function RowTitle({ row: { name, address, ports = [], versionCount } }: { readonly row: TableRow }) {
   const say = useSay();
-  const [, domain, port] = /^([^:]*)(.*)$/.exec(address?.text?.slice(name.length) ?? '') ?? [];
+  const [domain, commonPort] = address?.text?.slice(name.length).split(':') ?? [];
+  const published = [...new Set(ports.map(({ port }) => port).filter(Boolean))];
+  const port = address === undefined && published.length === 1 ? published[0] : commonPort;
   return (
     <>
       <span className={styles.name} title={address?.text ?? name}>
         <strong>{name}</strong>
         <small className={styles.domain}>{domain}</small>
-        <small>{port}</small>
+        {port !== undefined && <small>:{port}</small>}
       </span>{' '}
       {versionCount > 1 && (
         <small className={styles.badge} data-testid="mixed-versions">
@@ -95,17 +97,16 @@ export function CellText({
   const showsCount = total > 1 && !isCount && !showsShare && versions.length < 2;
   const stateClass = isFailure(worst.state) ? `${toneOfState(worst.state)} ${styles.strong}` : 'muted';
   return (
-    <span className={styles.cell} title={[state, tags].filter(Boolean).join(' · ')}>
+    <span className={styles.cell} data-quiet={isQuiet} title={[state, tags].filter(Boolean).join(' · ')}>
       <StateMark state={worst.state} />
       {isCount && (
         <span className={styles.count}>{say(plural(total, msg`1 instance`, msg`${total} instances`))} </span>
       )}
       <span className={isQuiet ? 'visually-hidden' : stateClass}>{state} </span>
-      <span className={styles.tags} data-mixed={isMixed} data-quiet={isQuiet}>
+      <span className={styles.tags} data-mixed={isMixed}>
         {tags}
       </span>
       {showsCount && <small> ×{total}</small>}
-      {isMixed && tags !== '' && <EqualNot size={12} className="warn" aria-hidden />}
     </span>
   );
 }

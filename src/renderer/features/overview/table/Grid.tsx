@@ -71,9 +71,10 @@ export function Grid({
     if (cell !== null) setCursor({ row: cell.parentElement?.dataset['row'], x: Number(cell.dataset['x']) });
   };
   const onKeyDown = (event: KeyboardEvent): void => {
-    const { target, key, ctrlKey, metaKey, altKey } = event;
-    const cell = target instanceof Element ? target.closest<HTMLElement>('[data-x]') : null;
-    if (cell === null || altKey) return;
+    const { target, currentTarget, key, ctrlKey, metaKey, altKey } = event;
+    // React also passes on the keys of a menu that a cell has opened.
+    const isOwnKey = target instanceof HTMLElement && currentTarget.contains(target);
+    if (!isOwnKey || altKey) return;
     const toCorner = ctrlKey || metaKey;
     const moves: Readonly<Record<string, readonly [x: number, y: number]>> = {
       ArrowLeft: [x - 1, y],
@@ -93,7 +94,7 @@ export function Grid({
         x: Math.max(0, Math.min(move[0], lastX)),
       });
       useServiceTable.setState({ wantsFocus: true });
-    } else if (isChoosing) (cell.querySelector('button') ?? cell).click();
+    } else if (isChoosing) (target.querySelector<HTMLElement>(':scope > span > button') ?? target).click();
     else if (key === 'Escape') useServiceTable.setState({ choice: null });
     else return;
     event.preventDefault();

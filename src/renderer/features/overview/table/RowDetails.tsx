@@ -3,11 +3,7 @@ import { useState } from 'react';
 import type { ListedContainer } from '../../../../shared/capabilities/registrar/live/containers.js';
 import { withProjectRemarks } from '../../../../shared/capabilities/registrar/live/projects.js';
 import { stateText } from '../../../../shared/capabilities/registrar/live/state-text.js';
-import {
-  isUnreadPlace,
-  type Place,
-  type TableColumn,
-} from '../../../../shared/capabilities/registrar/live/table-columns.js';
+import type { Place, TableColumn } from '../../../../shared/capabilities/registrar/live/table-columns.js';
 import type { Replica, TableRow } from '../../../../shared/capabilities/registrar/live/table-rows.js';
 import type { LiveState } from '../../../../shared/live/index.js';
 import { oncePer } from '../../../../shared/memo.js';
@@ -99,7 +95,7 @@ export function RowDetails({ row, replicas, columns, liveState }: RowDetailsProp
           <div className="mono muted">{container?.image}</div>
           <div className="mono muted">{service && endpoint(service.address, service.port)}</div>
         </div>
-        {isUnreadPlace(place) && (
+        {place.reading === 'failed' && (
           <p className="muted">{say(msg`The containers on this host cannot be read.`)}</p>
         )}
         {!hasOwnAddress && !crash && row.address && <Address {...row.address} />}

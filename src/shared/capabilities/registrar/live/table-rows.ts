@@ -5,7 +5,7 @@ import { type ServiceAddress, serviceAddress } from '../../../live/service-addre
 import type { HostPort } from '../../../probes/reach-summary.js';
 import { isUnreadPlace, type Place, rowKeyOf, type TableColumn } from './table-columns.js';
 import { tagOf, versionsOf } from './versions.js';
-import { isFailure, STATES, type Workload } from './workloads.js';
+import { byState, isFailure, type Workload } from './workloads.js';
 
 export interface Replica extends Workload {
   readonly key: string;
@@ -54,7 +54,7 @@ function replicasAt(place: Place): Replica[] {
 
 /** A container with several ports can be several instances of one service. The worst stands for it. */
 function distinct(replicas: readonly Replica[]): Replica[] {
-  const worstFirst = [...replicas].sort((a, b) => STATES.indexOf(a.state) - STATES.indexOf(b.state));
+  const worstFirst = [...replicas].sort(byState);
   return [...groupBy(worstFirst, ({ key }) => key).values()].map(([worst]) => worst);
 }
 
@@ -85,9 +85,9 @@ function cellOf(all: readonly Replica[], { places }: TableColumn): TableCell {
 }
 
 function portsOf(replicas: readonly Replica[]): HostPort[] | undefined {
-  const ports = replicas.flatMap(({ place, state, listed, reaches = [] }): HostPort[] => {
+  const ports = replicas.flatMap(({ place, state, reaches }): HostPort[] => {
     const hasNoProcess = state === 'gone' || state === 'planned';
-    if (listed === undefined) return hasNoProcess ? [] : [{ host: place.host, port: 0 }];
+    if (reaches === undefined) return hasNoProcess ? [] : [{ host: place.host, port: 0 }];
     return reaches.map((reach) => ({ port: 0, ...reach, host: place.host }));
   });
   const runs = replicas.some(({ listed }) => listed?.state === 'running');
