@@ -64,7 +64,7 @@ export function openService(name: string, datacenter?: string): void {
   open('services');
 }
 
-export function openServicesTab(servicesTab: 'services' | 'containers' | 'nodes' | 'look-up'): void {
+export function openServicesTab(servicesTab: 'services' | 'nodes' | 'look-up'): void {
   usePages.setState({ servicesTab });
   open('services');
 }

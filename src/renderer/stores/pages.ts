@@ -31,8 +31,8 @@ interface PagesStore {
   readonly request: PageRequest | null;
   /** Without a name: the first. */
   readonly application: string | null;
-  /** `nodes`: the catalog, grouped by node. null: the containers if they register themselves, and otherwise the catalog. */
-  readonly servicesTab: 'services' | 'nodes' | 'containers' | 'look-up' | null;
+  /** `nodes`: the catalog, grouped by node. null: the catalog. */
+  readonly servicesTab: 'services' | 'nodes' | 'look-up' | null;
   /** The service to open. Without a datacenter: the first of that name. */
   readonly service: { readonly name: string; readonly datacenter?: string | undefined } | null;
   /** Where a lookup begins. Without a container: in the preferred one; null: on the host itself. */

@@ -56,6 +56,7 @@ export function RowDetails({ row, replicas, columns, liveState }: RowDetailsProp
   const listing = remarkedIn(columns).find((remarked) => remarked.host === host);
   const container = listing?.containers.find(({ id }) => id === replica.listed?.id);
   const name = replica.container ?? instance ?? row.name;
+  const workloads = place.workloads.filter((workload) => workload.container === name);
   const stale = listing?.stale.find(({ id }) => id === instance);
   const service = container?.services.find(({ id }) => id === instance);
   const hasOwnAddress = container !== undefined && container.services.length > 0;
@@ -99,7 +100,7 @@ export function RowDetails({ row, replicas, columns, liveState }: RowDetailsProp
           <p className="muted">{say(msg`The containers on this host cannot be read.`)}</p>
         )}
         {!hasOwnAddress && !crash && row.address && <Address {...row.address} />}
-        {container && <ContainerDetails {...{ container, host, node, datacenter, liveState }} isBrief />}
+        {container && <ContainerDetails {...{ container, host, node, datacenter, liveState, workloads }} />}
         {container?.state === 'running' && isInView && <Resolving place={place} container={container} />}
         {stale && <Stale node={node} instance={stale} />}
         {container && isInView && (

@@ -14,7 +14,7 @@ import { useHostContainers } from '../../../stores/host-containers.js';
 import { useLive } from '../../../stores/live.js';
 import { useNodeWorkloads } from '../../../stores/workloads.js';
 import { CrashButtons } from '../../../ui/CrashButtons.js';
-import { ContainerButtons, ContainerDetails } from '../../../ui/container/ContainerDetails.js';
+import { ContainerDetails, LogsButton } from '../../../ui/container/ContainerDetails.js';
 import { StateMark } from '../../../ui/container/StateMark.js';
 import { Paged } from '../../../ui/Paged.js';
 import { useSentence } from '../../../ui/problem-text.js';
@@ -107,12 +107,15 @@ function Listed({ listing }: { readonly listing: SeenContainers }) {
                 {crash ? (
                   <CrashButtons container={crash} host={host} />
                 ) : (
-                  listed && <ContainerButtons container={listed} host={host} />
+                  listed && <LogsButton host={host} name={name} />
                 )}
               </div>
               {listed && (
                 <div className={styles.body}>
-                  <ContainerDetails {...{ host, node, datacenter, liveState }} container={listed} isBrief />
+                  <ContainerDetails
+                    {...{ host, node, datacenter, liveState, workloads }}
+                    container={listed}
+                  />
                 </div>
               )}
             </div>

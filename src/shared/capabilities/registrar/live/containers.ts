@@ -30,15 +30,6 @@ export interface ListedPort extends PortReach {
   readonly containerPort?: number;
 }
 
-export type ShownStatus = ContainerService['status'] | 'none' | 'maintenance' | 'redeploying';
-
-/** Returns a service's status as it is shown: `none` instead of `passing` if it has no check, and why it is out of DNS on purpose. */
-export function shownStatus({ status, checkCount, maintenance, redeploying }: ContainerService): ShownStatus {
-  if (maintenance) return 'maintenance';
-  if (redeploying) return 'redeploying';
-  return status === 'passing' && checkCount === 0 ? 'none' : status;
-}
-
 export interface ContainerCrash {
   /** `failed`: the registrar saw it exit without a request to stop. `unknown`: the registrar did not see the exit. */
   readonly cause: 'out-of-memory' | 'restart-loop' | 'failed' | 'unknown' | 'start-failed';
