@@ -2,8 +2,8 @@
  * Keeps two runs for one service on this host apart. The later one joins the queue of the hosts only when the earlier one has ended, so
  * that no failure of the earlier release stops it.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { HeldTurn } from '../../shared/values/turn-words.js';
+import { Alarm } from '../alarm.js';
 import type { Run } from './host.js';
 
 const POLL_MS = 100;
@@ -44,6 +44,6 @@ export async function awaitOwnHost(run: Run): Promise<void> {
     const isInCommand = turn?.report.stage === 'command';
     if (!isInCommand) movedAt = performance.now();
     else if (performance.now() - movedAt > request.timeoutMs) throw blockage.timedOut(turn.node);
-    await sleep(POLL_MS);
+    await new Alarm().sleep(POLL_MS);
   }
 }

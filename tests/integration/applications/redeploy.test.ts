@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import type { ClusterSecrets } from '../../../src/main/engine/index.js';
 import { preparePracticeHosts } from '../../../src/main/range/index.js';
@@ -96,6 +97,9 @@ async function started(args: string, text: string): Promise<string> {
 }
 const printed = () => on('docker03', 'cat /tmp/redeploy.log');
 
+/** Returns the command with which a blocked run advises to end the turn. */
+const adviceIn = (text: string): string => /run "(kill \d+)"/.exec(text)?.[1] ?? 'false';
+
 beforeAll(async () => {
   const three = await rangeDocument({ ...ALL, ...SHORT_TIMERS, registerContainers: {} });
   topology = {
@@ -139,6 +143,7 @@ it('ships a first release at once, and a second one in turns without losing a re
   const outcomes = await underRequests(topology, 'web.service.consul', 8087, async () => {
     for (const { code, text } of await Promise.all(HOSTS.map((host) => redeploy(host, `web ${turn}`)))) {
       expect(code, text).toBe(0);
+      expect(text).toMatch(/web was replaced, and has the same image as before: \S+ \([0-9a-f]{12}\)/);
       expect(text).not.toMatch(/[0-9a-f]{8}-[0-9a-f]{4}-/);
     }
   });
@@ -183,6 +188,117 @@ it('is no problem for status, and puts the instance back when the program is kil
   await on('docker03', 'test ! -e /tmp/never');
 });
 
+it('keeps its turn after SIGTERM, and tells a second run how to end its command', async () => {
+  const id = await started('--wait 0 web sleep 600', 'Running the command');
+  await eventually(() => consul('docker01', 'health/service/web')).toContain('command-pid');
+  await on('docker03', `kill ${id}`);
+  const { code, text } = await redeploy('docker03', '--timeout 1 web touch /tmp/never');
+  expect([code, text]).toEqual([1, expect.stringContaining(`redeploy is process ${id} on docker03`)]);
+  expect(await listed('web')).not.toContain('node3:web:80');
+  await on('docker03', adviceIn(text));
+  await eventually(printed).toContain('The command exited with code 143');
+  await settled();
+  await on('docker03', 'test ! -e /tmp/never');
+});
+
+more.it('tells another host how to end a hung command', async () => {
+  await started('--wait 0 web sleep 600', 'Running the command');
+  const { code, text } = await redeploy('docker02', '--timeout 1 web touch /tmp/never');
+  expect([code, text]).toEqual([
+    1,
+    expect.stringMatching(/node3 has held the turn to redeploy web for \d\d s/),
+  ]);
+  await on('docker03', adviceIn(text));
+  await settled();
+  expect((await redeploy('docker02', 'web true')).code).toBe(0);
+});
+
+more.it('judges a broken release by its own container, and then runs the one that waited', async () => {
+  await started('--wait 0 --timeout 8 web ship web 8087 broken', 'to pass');
+  const second = await redeploy('docker03', 'web ship web 8087 fix');
+  expect([second.code, second.text]).toEqual([0, expect.stringContaining('that started earlier')]);
+  expect(await printed()).toMatch(/404 Not Found.*The redeploy has failed/s);
+  await settled();
+});
+
+more.it('keeps a renamed container out of DNS', async () => {
+  const rename = 'docker rename web web-old; echo renamed; sleep 6; docker rename web-old web';
+  await started(`--wait 0 web sh -c '${rename}'`, 'renamed');
+  await sleep(3000);
+  expect((await listed('web')).filter((id) => id.startsWith('node3'))).toEqual([]);
+  await eventually(printed).toContain('Nothing was replaced');
+  await settled();
+});
+
+more.it('puts the last instance back if the others fail during the command', async () => {
+  const others = (command: string) => Promise.all(HOSTS.slice(0, 2).map((host) => on(host, command)));
+  await started("--wait 0 web sh -c 'until rm /tmp/go; do sleep 1; done 2>/dev/null'", 'Running the command');
+  await others('docker kill web');
+  await eventually(() => listed('web?passing')).toEqual(['node3:web:80']);
+  await others('docker start web');
+  await eventually(() => listed('web?passing')).toEqual(['node1:web:80', 'node2:web:80']);
+  await on('docker03', 'touch /tmp/go');
+  await eventually(printed).toContain('web passes on node3');
+  await settled();
+});
+
+more.it('waits for a repair that starts late and is slow, and names its host otherwise', async () => {
+  await Promise.all(['docker01', 'docker02'].map((host) => on(host, 'docker rm -f web')));
+  await eventually(() => listed('web')).toEqual(['node3:web:80']);
+  expect(await redeploy('docker03', 'web touch /tmp/never')).toMatchObject({
+    code: 1,
+    text: expect.stringMatching(/web is down on node1 .* and node2 .*--last/s),
+  });
+  const outcomes = await underRequests(topology, 'web.service.consul', 8087, async () => {
+    await started('--wait 1 web ship web 8087 late', 'for that to begin');
+    await sleep(8000);
+    const repair = (host: string) => redeploy(host, "web sh -c 'sleep 8; ship web 8087 late'");
+    for (const { code, text } of await Promise.all(['docker01', 'docker02'].map(repair)))
+      expect(code, text).toBe(0);
+    await eventually(printed).toContain('web passes on node3');
+  });
+  expect(new Set(outcomes)).toEqual(new Set(['fix', 'late']));
+  await settled();
+});
+
+more.it('lets a repair pass that must queue for another of its services', async () => {
+  const both = "web,cart sh -c 'ship web 8087 fix && ship cart 8093 one'";
+  for (const host of ['docker02', 'docker03']) expect((await redeploy(host, both)).code).toBe(0);
+  await on('docker02', 'docker kill cart');
+  await eventually(() => listed('cart')).toEqual(['node3:cart:80']);
+  await started(`--wait 1 ${both}`, 'for that to begin');
+  const { code, text } = await redeploy('docker02', both);
+  expect(code, text).toBe(0);
+  await eventually(printed).toContain('web, cart passes on node3');
+  await settled();
+});
+
+more.it(
+  'reports a moved tag, a changed port, a differing router and a service that was not named',
+  async () => {
+    const router = (host: string) => `-l traefik.http.routers.cart.rule=${host}`;
+    expect((await redeploy('docker02', `cart ship cart 8093 one ${router('a')}`)).code).toBe(0);
+    const useImage = (image: string) =>
+      `sed -i 's|--entrypoint sh [^ ]*|--entrypoint sh ${image}|' /usr/local/bin/ship`;
+    await on('docker03', `docker tag ${CONSUL} cart:latest && ${useImage('cart:latest')}`);
+    expect((await redeploy('docker03', 'cart ship cart 8093 one')).code).toBe(0);
+    await on('docker03', 'docker commit cart cart:latest');
+    const { code, text } = await redeploy(
+      'docker03',
+      `cart sh -c 'ship cart 8094 two ${router('b')} && ship web 8087 fix'`,
+    );
+    await on('docker03', useImage(CONSUL));
+    expect(code, text).toBe(0);
+    expect(text).toMatch(/old image was cart:latest \((\w{12})\), and its new image is cart:latest \((?!\1)/);
+    expect(text).toContain('The port of cart has changed from 8093 to 8094');
+    expect(text).toContain('The command also replaced web');
+    expect(text).toContain('traefik.http.routers.cart now differs from that on node2');
+    await on('docker02', 'docker rm -f cart');
+    await on('docker03', 'docker rm -f cart && ship web 8087 fix && docker rmi cart:latest');
+    await settled();
+  },
+);
+
 more.it('is no problem while the new instance starts, and no change in a plan', async () => {
   const id = await started('--wait 0 web ship web 8087 broken', 'to pass');
   await eventually(() => consul('docker03', 'agent/checks')).toContain('404');
@@ -198,7 +314,10 @@ more.it('is no problem while the new instance starts, and no change in a plan', 
 });
 
 more.it('puts the old instance back after a command that changes nothing or fails', async () => {
-  expect((await redeploy('docker03', 'web true')).code).toBe(0);
+  expect(await redeploy('docker03', 'web true')).toMatchObject({
+    code: 0,
+    text: expect.stringContaining('Nothing was replaced'),
+  });
   expect(await redeploy('docker03', "web sh -c 'exit 7'")).toMatchObject({
     code: 1,
     text: expect.stringContaining('exited with code 7'),

@@ -1,6 +1,10 @@
 /** The steps that a later version may plan on the cluster of a release: they update our programs, and restart no agent or Docker. */
 import { guardLayout } from '../../../src/shared/capabilities/port-guard/desired/guard.js';
-import { drainUnit, registrarPaths } from '../../../src/shared/capabilities/registrar/desired/paths.js';
+import {
+  drainUnit,
+  redeployPath,
+  registrarPaths,
+} from '../../../src/shared/capabilities/registrar/desired/paths.js';
 import { snapshotPaths } from '../../../src/shared/desired/index.js';
 import type { Step } from '../../../src/shared/plan/types.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
@@ -9,7 +13,11 @@ function isProgramFile({ id, workdir }: Topology, path: string): boolean {
   const units = [snapshotPaths(id, workdir), guardLayout(id, workdir)];
   const { root, settings } = registrarPaths(workdir);
   return (
-    [...units.flatMap(({ script, service }) => [script, service]), drainUnit(id).path].includes(path) ||
+    [
+      ...units.flatMap(({ script, service }) => [script, service]),
+      drainUnit(id).path,
+      redeployPath(workdir),
+    ].includes(path) ||
     (path.startsWith(`${root}/`) && path !== settings)
   );
 }

@@ -189,7 +189,7 @@ describe('the default cluster of 0db2500a5', () => {
   });
 
   it.each(['unchanged', 'option'] as const)(
-    'has a saved plan with its build, which stays valid: %s',
+    'has a saved plan with its build, which only the updates of our programs outdate: %s',
     async (situation) => {
       const file = savedPlanOf(release, `default-${situation}`);
       const saved = parseSavedPlan('cluster.plan', JSON.stringify(file));
@@ -200,12 +200,21 @@ describe('the default cluster of 0db2500a5', () => {
       const secrets = (await openSecrets()).forPlan();
       const planOf = (one: typeof situation) =>
         planApply(recordedCluster('default', one, release).topology, facts, { ...saved.options, secrets });
+      const withoutUpdates = (plan: Plan): Plan => ({
+        ...plan,
+        steps: plan.steps.filter((step) => !updatesProgram(topology, step)),
+      });
       const plan = planOf(situation);
-      expect(plan.steps.some(changesHost)).toBe(situation === 'option');
-      expect(isStillValid(saved.plan, plan)).toBe(true);
+      expect(approved(plan)).toEqual(approved(file.plan));
+      expect(approved(plan).changes.length > 0).toBe(situation === 'option');
+      expect(isStillValid(saved.plan, plan)).toBe(false);
+      expect(isStillValid(saved.plan, withoutUpdates(plan))).toBe(true);
       // A later build may collect other facts, and so compute another ID.
-      expect(isStillValid(saved.plan, { ...plan, factsDigest: 'other', id: 'other' })).toBe(true);
-      expect(isStillValid(saved.plan, planOf(situation === 'option' ? 'unchanged' : 'option'))).toBe(false);
+      expect(isStillValid(saved.plan, { ...withoutUpdates(plan), factsDigest: 'other', id: 'other' })).toBe(
+        true,
+      );
+      const other = planOf(situation === 'option' ? 'unchanged' : 'option');
+      expect(isStillValid(saved.plan, withoutUpdates(other))).toBe(false);
     },
   );
 
@@ -222,10 +231,14 @@ describe('the default cluster of 0db2500a5', () => {
   });
 
   // Preflight compares this program, so a plan on the recorded facts would not show a difference.
-  it('has the program redeploy as this version recognizes and writes it', () => {
+  it('has the program redeploy as this version recognizes it, with the same way to the registrar', () => {
     const program = text('redeploy/redeploy');
     expect(program).toMatch(new RegExp(REDEPLOY_MARK, 'm'));
-    expect(redeployFile({ clusterId: topology.id, workdir: topology.workdir }).content).toBe(program);
+    // Users keep copies, which must still reach the registrar.
+    const relayOf = (script: string) => script.match(/^raftyard_(container|relay)=.*/gm);
+    const { content } = redeployFile({ clusterId: topology.id, workdir: topology.workdir });
+    expect(relayOf(content)).toHaveLength(2);
+    expect(relayOf(content)).toEqual(relayOf(program));
   });
 
   it.each([

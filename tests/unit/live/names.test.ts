@@ -24,6 +24,7 @@ import { unmetIn } from '../../../src/shared/settled/unmet.js';
 import { english, msg } from '../../../src/shared/text/index.js';
 import { claimId } from '../../../src/shared/values/claims.js';
 import { isExact, type Mute, mutesExcept } from '../../../src/shared/values/mutes.js';
+import { claimCheckName, type TurnReport } from '../../../src/shared/values/turn-report.js';
 import { topology } from '../cli/fake-cluster.js';
 import {
   failed,
@@ -629,16 +630,56 @@ it.each([
 });
 
 describe('a redeploy', () => {
-  const codes = (phase: string, ...all: readonly Instance[]): string[] => {
+  const problemsWith = (phase: string, name: string, ...all: readonly Instance[]) => {
     const evidence = cluster(...all);
     const claim: ObservedCheck = {
-      ...{ node: 'node2', id: 'claim', name: 'claim', status: 'passing', output: phase },
+      ...{ node: 'node2', id: 'claim', name, status: 'passing', output: phase },
       ...{ service: 'DB', serviceId: claimId('0'.repeat(16), 0) },
     };
     const checks = complete([...(visibleIn(evidence.datacenters[0]?.checks ?? PENDING) ?? []), claim]);
-    const { problems } = liveStateOf(withReadings(evidence, { checks }));
-    return problems.flatMap(({ code, service }) => (service === undefined ? [] : code)).sort();
+    return liveStateOf(withReadings(evidence, { checks })).problems;
   };
+  const codes = (phase: string, ...all: readonly Instance[]): string[] =>
+    problemsWith(phase, 'claim', ...all)
+      .flatMap(({ code, service }) => (service === undefined ? [] : code))
+      .sort();
+
+  /** Returns the words of the warnings about a claim with this report. */
+  const stalled = (report: Partial<TurnReport>, phase = 'turn'): string[] => {
+    const processes = { machine: 'runner', programPid: 100, commandPid: 101 };
+    const name = claimCheckName({
+      stage: 'command',
+      stageSeconds: 600,
+      turnSeconds: 660,
+      ...processes,
+      ...report,
+    });
+    return problemsWith(phase, name, ['passes'])
+      .filter(({ code, severity }) => code === 'redeploy-stalled' && severity === 'warning')
+      .map(({ message, hint = '' }) => `${english(message)}. ${english(hint)}`);
+  };
+
+  it('is a warning after ten minutes in one stage, which says how to end it', () => {
+    expect(stalled({})).toEqual([
+      'node2 has held the turn to redeploy DB for 11 min, and its command has been running for 10 min. It reports that redeploy is process 100 on runner, and its command is process 101. To end the turn, run "kill 101" there, or "kill -9 101" if the command ignores that.',
+    ]);
+    expect(stalled({ stage: 'checks' })).toEqual([expect.stringContaining('run "kill 100" there.')]);
+    expect([stalled({ stageSeconds: 599 }), stalled({}, 'waiting'), stalled({}, 'failed')]).toEqual([
+      [],
+      [],
+      [],
+    ]);
+  });
+
+  it.each([
+    { commandPid: -1 },
+    { commandPid: 0 },
+    { commandPid: 1 },
+    { machine: '$(id)' },
+    { machine: '-x' },
+  ])('gets no advice from a report with %j', (report) =>
+    expect(stalled(report)).toEqual([expect.stringContaining('find redeploy with "pgrep')]),
+  );
 
   it.each<[string, string, Instance[], string[]]>([
     ['is a note after the withdrawal', 'turn', [['passes']], ['service-redeploying']],

@@ -1,4 +1,5 @@
 /** The shell part of `redeploy`, against a stub that plays the registrar. */
+import { hostname } from 'node:os';
 import { expect, it } from 'vitest';
 import { REDEPLOY_MARK, redeployFile } from '../../../src/shared/capabilities/registrar/desired/redeploy.js';
 import { StubbedHost } from './stubbed-host.js';
@@ -47,6 +48,28 @@ it('renews its lease while the command runs', async () => {
     'until [ -s "$ROOT/renewed" ]; do sleep 0.1; done',
   );
   expect([code, host.read('renewed')]).toEqual([0, 'renew renew\n']);
+});
+
+it('tells its process, and that of its command only to a registrar that asks', async () => {
+  const docker = (run: string) =>
+    `${NEXT}; echo ready; next; echo "say $line"; echo ${run}; next; echo "say $line"; echo exit 0`;
+  const ship = 'echo "$PPID $$" >"$ROOT/pids"';
+  const asked = await redeploy(['web', 'ship'], docker('run tell-pid'), ship);
+  const [program, command] = asked.host.read('pids')?.trim().split(' ') ?? [];
+  expect(asked.stdout).toBe(`redeploy: ready ${program} ${hostname()}\nredeploy: started ${command}\n`);
+  expect((await redeploy(['web', 'ship'], docker('run'), ship)).stdout).toMatch(/\nredeploy: ended 0\n$/);
+});
+
+it.each([
+  ['the program alone finishes the turn', 'kill $PPID; sleep 0.3; exit 7', 7],
+  ['the command ends it', 'kill $$; exit 7', 143],
+])('after SIGTERM to %s', async (_title, ship, code) => {
+  expect((await redeploy(['web', 'ship'], RUNS, ship)).code).toBe(code);
+});
+
+it('ends with SIGTERM once its command has ended', async () => {
+  const docker = `${NEXT}; echo run; next; kill "$(cat "$ROOT/pid")"; sleep 5; echo exit 0`;
+  expect((await redeploy(['web', 'ship'], docker, 'echo $PPID >"$ROOT/pid"')).code).toBeNull();
 });
 
 it.each([

@@ -24,6 +24,7 @@ date -d "@$((${EPOCH} + now))" "$@"`;
 /** Each container is a file in /run/is, and each running application one in /run/apps. */
 const DOCKER = `for last; do :; done
 case $* in
+  events*Actor.ID*) cat /run/signaled ;;
   events*) cat /run/events ;;
   ps*raftyard.resolver=${CLUSTER}*) echo resolver ;;
   ps*raftyard.cluster=${CLUSTER}*status=exited) cd /run/is; grep -ls ' exited ' agent* || : ;;
@@ -80,6 +81,7 @@ async function watch({ seconds = 3, readsVariables, files = {}, stubs = {} }: St
     [SOCKET]: '',
     '/proc/uptime': '0.00 0\n',
     '/run/events': '',
+    '/run/signaled': '',
     '/run/is/resolver': `exited ${at(-500)} ${at(0)}\n`,
     ...agent({}),
     ...own('registrar', {}),
@@ -101,6 +103,8 @@ const BOTH = both(1);
 const REGISTRAR = '1: start registrar';
 const NO_APPLICATION = { '/run/apps/web': null };
 
+const SPARED = { '/run/apps/web': application(-9) };
+
 const failing = (call: string, when = ':') => ({
   docker: `case $* in ${call}) if ${when}; then exit 1; fi ;; esac\n${DOCKER}`,
 });
@@ -112,7 +116,13 @@ describe('after all containers were stopped, the watchdog', () => {
     ['starts the agent, then the registrar, once', { seconds: 70 }, BOTH],
     ['waits for a labeled container', { seconds: 140, files: { ...NO_APPLICATION, ...later(125, { '/run/apps/web': application(125) }) } }, both(131)],
     ['does not count a container that never stopped, or is still stopping', { files: { '/run/apps/web': application(-0.2) } }, ''],
-    ['notices a restart of that container within a minute', { seconds: 62, files: { '/run/apps/web': application(-9), ...later(5, { '/run/apps/web': application(5) }) } }, both(61)],
+    ['notices a restart of that container', { seconds: 62, files: { ...SPARED, ...later(5, { '/run/apps/web': application(5) }) } }, both(11)],
+    ['forgets a stop that a labeled container has outlived', { seconds: 70, files: { ...SPARED, ...later(23, { '/run/apps/web': application(23) }) } }, ''],
+    ['starts nothing for another labeled container after that', { seconds: 70, files: { ...SPARED, ...later(15, { '/run/apps/api': application(15) }) } }, ''],
+    ['keeps a stop that only an unlabeled container has outlived', { seconds: 42, files: { ...NO_APPLICATION, '/run/apps/other': application(-9, {}), ...later(35, { '/run/apps/web': application(35) }) } }, both(41)],
+    ['keeps a stop while a labeled container is slow to exit', { seconds: 62, files: { ...SPARED, '/run/signaled': 'web\n', ...later(45, { '/run/apps/web': application(45) }) } }, both(61)],
+    ['keeps an earlier stop than the one that was outlived', { files: { [stops]: nanoseconds(-100) + nanoseconds(-20), ...ANSWERS, ...agent({ finished: -100 }), ...own('registrar', { finished: -20 }), '/run/apps/web': application(-50), '/run/apps/api': application(-5) } }, '0: start agent'],
+    ['starts nothing if it cannot tell whether a stop was outlived', { seconds: 70, files: { ...SPARED, ...later(15, { '/run/apps/api': application(15) }) }, stubs: failing('events*') }, ''],
     ['waits for a client that is still leaving', { seconds: 12, files: { ...agent({ status: 'running' }), ...later(11, agent({ finished: 10.3 })) } }, `${REGISTRAR}, 11: start agent`],
     ['starts a server that exited just before the resolver', { files: agent({ finished: -1.5 }) }, BOTH],
     ['goes by the signal if the resolver exits late', { files: { '/run/events': nanoseconds(-4), ...agent({ finished: -4 }) } }, BOTH],
@@ -224,6 +234,10 @@ describe('the watchdog’s cost', () => {
 
   it('is no process beside an agent that stays stopped', async () => {
     expect(await laterCalls(agent({ finished: -60 }))).toEqual([]);
+  });
+
+  it('is no process after a stop that spared the applications', async () => {
+    expect(await laterCalls(SPARED)).toEqual([]);
   });
 
   it('is under one command a second while it waits', async () => {

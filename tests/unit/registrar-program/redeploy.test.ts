@@ -137,6 +137,16 @@ describe('the queue', () => {
     expect(read({ modifyIndex: 21, moves: '1' }, 70_000).ahead).toEqual([]);
   });
 
+  it('knows only its own wait for a host that reports nothing', () => {
+    const queue = new Queue(10);
+    const read = (modifyIndex: number, now: number) =>
+      queue.read([claim('n2', 9, { phase: 'turn', modifyIndex })], 10, now).turn?.report;
+    expect([read(20, 0), read(21, 25_000)]).toEqual([
+      { turnSeconds: 0, stageSeconds: 0 },
+      { turnSeconds: 25, stageSeconds: 25 },
+    ]);
+  });
+
   it('reads the claims that a hold makes, except those of a failed node', () => {
     const hold = new Hold(['web']);
     const read = (more: AgentCheck[]) =>

@@ -86,7 +86,7 @@ function rejectedTokens({ survey }: Evidence, datacenter: string) {
 export const SERVICE_RULES = [
   rule({
     subject: msg`health checks`,
-    codes: ['check-critical'],
+    codes: ['check-critical', 'redeploy-stalled'],
     essential: (datacenter) =>
       msg`the health checks of ${datacenter} cannot be read, so their state is unknown`,
     over: eachDatacenter,

@@ -1,4 +1,4 @@
-# Prints the latest start among the containers that ask to be registered, by the rules of the registrar's mapping.ts.
+# Prints the first and the latest start among the containers that ask to be registered, by the rules of the registrar's mapping.ts.
 # Each line has a container's start, its labels and its variables, the last two as JSON. Variables count if `variables` is 1.
 BEGIN { is_set = (variables == 1 ? "(\":\"|=)" : "\":\"") "[^\"]" }
 
@@ -11,6 +11,9 @@ BEGIN { is_set = (variables == 1 ? "(\":\"|=)" : "\":\"") "[^\"]" }
 
 text ~ /\tignore(":"|=)[^"]/ || text ~ /[{,]"com[.]docker[.]compose[.]oneoff":"true"/ { next }
 
-text ~ ("\t([0-9]+_)?(name|tags|check_(https?|tcp|grpc|ttl|script|cmd))" is_set) && $1 > latest { latest = $1 }
+text ~ ("\t([0-9]+_)?(name|tags|check_(https?|tcp|grpc|ttl|script|cmd))" is_set) {
+  if (first == "" || $1 < first) first = $1
+  if ($1 > latest) latest = $1
+}
 
-END { print latest }
+END { if (latest != "") print first, latest }

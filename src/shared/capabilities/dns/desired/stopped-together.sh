@@ -9,6 +9,8 @@
 : "${run_lock:?}" "${work_prefix:?}" "${restart_home:?}"
 
 second=1000000000
+# By default, Docker kills a container 10 seconds after it was told to stop.
+stopping_time=$((12 * second))
 
 time_of() { [ -n "$1" ] && date -d "$1" +%s%N; }
 
@@ -36,20 +38,59 @@ is_host_up() {
 shared_stop() {
   from=$(time_of "$1") && to=$(time_of "$2") || return
   for stop in $stops; do
-    if [ "$from" -lt "$stop" ] && [ "$to" -ge $((stop - 2 * second)) ] && [ "$to" -le $((stop + 12 * second)) ]; then
+    if [ "$from" -lt "$stop" ] && [ "$to" -ge $((stop - 2 * second)) ] && [ "$to" -le $((stop + stopping_time)) ]; then
       echo "$stop"
       return
     fi
   done
 }
 
-# Prints the latest start of a labeled container that runs, or 0.
-latest_application() {
-  running=$(docker ps -q --filter status=running) || return
+# labeled_starts ID...: prints the first and the latest start of the labeled containers among these, or nothing.
+labeled_starts() {
+  [ $# -gt 0 ] || return 0
+  settings=$(docker inspect --format '{{.State.StartedAt}} {{json .Config.Labels}} {{json .Config.Env}}' "$@") || return
+  printf '%s\n' "$settings" | awk -v variables="$reads_variables" "$labeled_awk"
+}
+
+# Sets $running to the IDs of the running containers, and $first_start and $latest_start to those of the labeled ones, or to 0.
+read_applications() {
+  first_start=0 latest_start=0
+  running=$(docker ps -q --no-trunc --filter status=running) || return
   # shellcheck disable=SC2086 # A list of IDs.
-  [ -z "$running" ] || running=$(docker inspect --format '{{.State.StartedAt}} {{json .Config.Labels}} {{json .Config.Env}}' $running) || return
-  latest=$(printf '%s\n' "$running" | awk -v variables="$reads_variables" "$labeled_awk") || return
-  if [ -n "$latest" ]; then time_of "$latest"; else echo 0; fi
+  starts=$(labeled_starts $running) || return
+  [ -z "$starts" ] || { first_start=$(time_of "${starts% *}") && latest_start=$(time_of "${starts#* }"); }
+}
+
+# spared_by STOP: prints "yes" if a labeled container has run since before a stop, and was not told to stop too. One that was can take
+# minutes to exit.
+spared_by() {
+  signaled=$(docker events --since $(($1 / second - 2)) --until 0s --filter event=kill --format '{{.Actor.ID}}') || return
+  unsignaled=
+  for id in $running; do
+    case $signaled in *"$id"*) ;; *) unsignaled="$unsignaled $id" ;; esac
+  done
+  # shellcheck disable=SC2086 # A list of IDs.
+  starts=$(labeled_starts $unsignaled) || return
+  [ -n "$starts" ] || return 0
+  from=$(time_of "${starts% *}") || return
+  [ "$from" -ge "$1" ] || echo yes
+}
+
+# Forgets each stop that a labeled container has outlived: whoever spared the applications meant to stop only Consul. Sets $is_undecided
+# while a container may yet outlive one.
+forget_outlived() {
+  remaining='' has_forgotten=''
+  for stop in $stops; do
+    is_outlived=
+    if [ "$first_start" -gt 0 ] && [ "$first_start" -lt "$stop" ]; then
+      if [ "$began" -gt $((stop + stopping_time)) ]; then is_outlived=$(spared_by "$stop") || return; else is_undecided=1; fi
+    fi
+    if [ -n "$is_outlived" ]; then has_forgotten=1; else remaining="$remaining $stop"; fi
+  done
+  stops=$remaining
+  [ -n "$has_forgotten" ] || return 0
+  log 'A labeled container has outlived the stop of the resolver, so whatever was stopped with the resolver stays stopped.'
+  for stop in $stops; do echo "$stop"; done >"$stops_file"
 }
 
 # Prints why an agent's data forbids its start, if it does. Every agent that has run has a directory named serf.
@@ -80,8 +121,7 @@ END
   stopped=$(shared_stop "$started" "$finished") || return
   [ -n "$stopped" ] || return 0
   is_waiting=1
-  [ -n "$application" ] || application=$(latest_application) || return
-  [ "$application" -gt "$stopped" ] || return 0
+  [ "$latest_start" -gt "$stopped" ] || return 0
   if [ "$1" = agent ]; then
     problem=$(data_problem "$2") || return
     if [ -n "$problem" ]; then
@@ -101,11 +141,13 @@ start_each() {
   for id in $ids; do start_if_due "$1" "$id" || return; done
 }
 
-# Forgets the stops once nothing waits, and nothing can still be stopping.
+# Forgets the stops once nothing waits, and nothing can still be stopping. Fails if it must be called again soon.
 start_stopped() {
-  is_waiting='' application=''
+  is_waiting='' is_undecided=''
   began=$(date +%s%N) && stops=$(cat "$stops_file") && kept=$(cat "$kept_file") || return
+  read_applications && forget_outlived || return
   start_each agent "$agent_label" && start_each registrar "$registrar_label" || return
+  [ -z "$is_undecided" ] || return
   for stop in $stops; do
     [ "$began" -gt $((stop + 30 * second)) ] || return 0
   done

@@ -48,8 +48,9 @@ run_command() {
     [ -z "$raftyard_text" ] || tell started "$BASHPID"
     exec -- "$@" {raftyard_from}<&- {raftyard_to}>&- {raftyard_alive}>&-
   )
-  tell ended $?
+  local raftyard_code=$?
   trap - TERM
+  tell ended "$raftyard_code"
 }
 
 raftyard_request=() raftyard_services='' raftyard_ran=''

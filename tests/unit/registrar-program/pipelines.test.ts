@@ -1,0 +1,285 @@
+/** Whole runs of `redeploy` that overlap, hang or repair. tests/integration/applications/redeploy.test.ts has such cases on hosts. */
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { type Call, Catalog, pass, type SimulatedHost, sleep } from './simulated-hosts.js';
+
+let catalog: Catalog;
+let first: SimulatedHost;
+let second: SimulatedHost;
+
+beforeEach(() => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'performance'] });
+  catalog = new Catalog();
+  [first, second] = [catalog.add(), catalog.add()];
+  for (const host of catalog.hosts) host.ship('web', 'web:1');
+});
+afterEach(() => vi.useRealTimers());
+
+const codesOf = (...calls: Call[]) => calls.map(({ code }) => code);
+const hang = () => sleep(1000);
+
+/** Ships an image of each service, with a command that takes some seconds. */
+const release = (host: SimulatedHost, image: string, seconds = 1, services = 'web') =>
+  host.redeploy(`--wait=1 --timeout=50 ${services}`, async () => {
+    await sleep(seconds);
+    for (const name of services.split(',')) host.ship(name, image);
+  });
+
+/** Lets time pass, and requires an answer for the services all along. */
+async function passAnswering(seconds: number, ...services: string[]): Promise<void> {
+  for (let elapsed = 0; elapsed < seconds; elapsed += 0.5) {
+    await pass(0.5);
+    for (const name of services) expect(catalog.answering(name)).not.toEqual([]);
+  }
+}
+
+describe('a host with the last healthy instance', () => {
+  it.each([
+    ['at once', 0, 1],
+    ['late', 25, 1],
+    ['late and is slow', 8, 45],
+  ])('ships after a repair that starts %s', async (_when, delay, seconds) => {
+    second.remove('web');
+    const healthy = release(first, 'web:2');
+    await passAnswering(delay, 'web');
+    const repair = release(second, 'web:2', seconds);
+    await passAnswering(seconds + 8, 'web');
+    expect(codesOf(healthy, repair)).toEqual([0, 0]);
+  });
+
+  it('lets a repair pass that must queue for its other service', async () => {
+    first.ship('api', 'api:1');
+    const healthy = release(first, 'web:2', 1, 'web,api');
+    await pass(8);
+    const repair = release(second, 'web:2', 1, 'api,web');
+    await passAnswering(15, 'web', 'api');
+    expect(codesOf(healthy, repair)).toEqual([0, 0]);
+  });
+
+  it('ships on three hosts, of which each repairs what another one needs', async () => {
+    const third = catalog.add();
+    second.remove('web');
+    second.ship('api', 'api:1');
+    const calls = [first, second].map((host) => release(host, 'web:2', 1, 'web,api'));
+    await pass(10);
+    calls.push(release(third, 'web:2', 1, 'web,api'));
+    await passAnswering(20, 'web', 'api');
+    expect(codesOf(...calls)).toEqual([0, 0, 0]);
+  });
+
+  it('refuses if the other host has the last instance of another of its services', async () => {
+    second.remove('web');
+    second.ship('api', 'api:1');
+    const calls = catalog.hosts.map((host) => release(host, 'web:2', 1, 'web,api'));
+    await passAnswering(35, 'web', 'api');
+    expect(calls).toMatchObject([
+      { code: 1, hasRun: false },
+      { code: 1, hasRun: false },
+    ]);
+  });
+
+  it('keeps its release if the repair fails, also after it has let that pass', async () => {
+    first.ship('api', 'api:1');
+    const calls = catalog.hosts.map((host) => release(host, 'broken', 1, 'web,api'));
+    await pass(60);
+    expect(calls[0]).toMatchObject({
+      code: 1,
+      hasRun: false,
+      text: expect.stringContaining('keeps its release'),
+    });
+  });
+
+  async function refusal(): Promise<string> {
+    const call = release(first, 'web:2');
+    await pass(32);
+    expect(call).toMatchObject({ code: 1, hasRun: false });
+    return call.text.replace(/^say .*\n/gm, '');
+  }
+
+  it('names the host whose instance fails, before --last', async () => {
+    catalog.add();
+    second.ship('web', 'broken');
+    expect(await refusal()).toMatch(/web is down on n2 \(10\.0\.0\.2\)\. .*--last/s);
+  });
+
+  it('names the host whose container is gone, if an earlier run has seen it', async () => {
+    catalog.add();
+    release(first, 'web:1');
+    await pass(5);
+    second.remove('web');
+    expect(await refusal()).toMatch(/web is down on n2 \(10\.0\.0\.2\)\. .*--last/s);
+  });
+
+  it('otherwise names the hosts that may have had one', async () => {
+    catalog.add();
+    second.remove('web');
+    expect(await refusal()).toMatch(/on n2 \(10\.0\.0\.2\) or n3 \(10\.0\.0\.3\) is stopped.*--last/s);
+  });
+});
+
+describe('a second run on one host', () => {
+  it('waits until a broken release has failed, and then ships on every host', async () => {
+    const broken = catalog.hosts.map((host) => release(host, 'broken'));
+    await pass(5);
+    const good = catalog.hosts.map((host) => release(host, 'web:2'));
+    await passAnswering(40, 'web');
+    expect(good).toMatchObject([{ hasRun: false }, { hasRun: false }]);
+    await passAnswering(25, 'web');
+    expect(codesOf(...broken, ...good)).toEqual([1, 1, 0, 0]);
+  });
+
+  it('waits for a first release, which has nothing to withdraw, although that takes longer than its timeout', async () => {
+    first.remove('web');
+    const broken = release(first, 'broken');
+    const good = first.redeploy('--timeout=5 WEB', () => first.ship('web', 'web:2'));
+    await pass(45);
+    expect([broken.code, good.code, good.hasRun]).toEqual([undefined, undefined, false]);
+    await pass(10);
+    expect([broken.code, good.hasRun]).toEqual([1, true]);
+  });
+
+  it('runs a fix at once after a failure', async () => {
+    const calls = [release(first, 'broken'), release(second, 'broken')];
+    while (calls[0]?.code === undefined) await pass(0.1);
+    const fix = release(first, 'web:2');
+    await pass(1);
+    expect(fix.hasRun).toBe(true);
+  });
+
+  it('neither waits for another service, nor takes that for one that was not named', async () => {
+    for (const host of catalog.hosts) host.ship('api', 'api:1');
+    const [web, api] = [release(first, 'web:2', 20), release(first, 'api:2', 1, 'api')];
+    await pass(10);
+    expect(codesOf(web, api)).toEqual([undefined, 0]);
+    await pass(15);
+    expect([web.code, web.text]).toEqual([0, expect.not.stringContaining('warn')]);
+  });
+});
+
+describe('a hung command', () => {
+  const ADVICE =
+    'redeploy is process 100 on runner, and its command is process 101. To end the turn, run "kill 101"';
+
+  it.each([
+    ['its own host', () => first],
+    ['another host', () => second],
+  ])('is named by a run on %s', async (_where, host) => {
+    const words =
+      'n1 has held the turn to redeploy web for 3 min, and its command has been running for 2 min';
+    const hung = first.redeploy('--wait=60 web', hang);
+    await pass(185);
+    const blocked = host().redeploy('--timeout=5 web');
+    await pass(17);
+    expect(blocked).toMatchObject({ code: 1, hasRun: false, text: expect.stringContaining(words) });
+    expect(blocked.text).toContain(`warn It reports that ${ADVICE}`);
+    expect([hung.code, catalog.answering('web')]).toEqual([undefined, ['n2']]);
+  });
+
+  it('is named while a run still waits, also behind one that waits itself', async () => {
+    first.redeploy('--wait=0 web', hang);
+    await pass(1);
+    const [waiting, behind] = [second.redeploy('--timeout=900 web'), second.redeploy('--timeout=40 web')];
+    await pass(45);
+    expect(codesOf(waiting, behind)).toEqual([undefined, 1]);
+    expect(waiting.text.split(ADVICE)).toHaveLength(2);
+    expect(behind.text).toContain(ADVICE);
+  });
+
+  it('is found by a search if its program is of an earlier release', async () => {
+    first.redeploy('--wait=0 web', hang, true);
+    await pass(1);
+    const blocked = first.redeploy('--timeout=5 web');
+    await pass(6);
+    expect([blocked.code, blocked.text]).toEqual([1, expect.stringContaining('"pgrep -af redeploy" on n1')]);
+  });
+});
+
+describe('a withdrawn instance', () => {
+  it.each(['web', '--last web'])('answers while the others fail during the command of "%s"', async (args) => {
+    const call = first.redeploy(`--wait=0 ${args}`, hang);
+    await pass(2);
+    expect(catalog.answering('web')).toEqual(['n2']);
+    second.remove('web');
+    await pass(1);
+    expect([catalog.answering('web'), call.text]).toEqual([['n1'], expect.stringContaining('were put back')]);
+    second.ship('web', 'web:1');
+    await pass(1);
+    expect(catalog.answering('web')).toEqual(['n2']);
+  });
+
+  it('stays out if only another service has failed elsewhere', async () => {
+    for (const host of catalog.hosts) host.ship('api', 'api:1');
+    first.redeploy('--wait=0 web,api', hang);
+    await pass(2);
+    second.remove('api');
+    await pass(1);
+    expect([catalog.answering('web'), catalog.answering('api')]).toEqual([['n2'], ['n1']]);
+  });
+
+  it('stays out when its container is renamed', async () => {
+    first.redeploy('--wait=0 web', hang);
+    await pass(2);
+    first.change('web', { Name: '/web-old' });
+    expect(catalog.answering('web')).toEqual(['n2']);
+  });
+});
+
+describe('the last lines', () => {
+  const [A, B] = ['a'.repeat(12), 'b'.repeat(12)];
+  const router = (name: string, rule: string) => ({
+    labels: { [`traefik.http.routers.${name}.rule`]: rule },
+  });
+
+  /** Returns the lines after the one which says that the release passes. */
+  async function linesAfter(command: () => unknown): Promise<string[]> {
+    const call = first.redeploy('--wait=0 web', command);
+    await pass(3);
+    expect(call.code).toBe(0);
+    return call.text.split('passes on n1.\n')[1]?.trimEnd().split('\n') ?? [];
+  }
+
+  // biome-ignore format: one case per line
+  it.each<[string, () => unknown]>([
+    [`web was replaced. Its old image was web:1 (${A}), and its new image is web:2 (${B}).`, () => first.ship('web', 'web:2', { imageId: 'b' })],
+    [`web was replaced. Its old image was web:1 (${A}), and its new image is web:1 (${B}).`, () => first.ship('web', 'web:1', { imageId: 'b' })],
+    [`web was replaced, and has the same image as before: web:1 (${A}).`, () => first.ship('web', 'web:1')],
+    [`Nothing was replaced: web still has the image web:1 (${A}).`, () => undefined],
+    [`Nothing was replaced: web was restarted, and still has the image web:1 (${A}).`, () => first.change('web', { State: { Running: true, StartedAt: 'later' } })],
+    [`web has a new container with the image web:2 (${A}). Those with web:1 (${A}) still run.`, () => first.ship('next', 'web:2', { labels: { SERVICE_NAME: 'web' } })],
+  ])('say: %s', async (line, command) => expect(await linesAfter(command)).toEqual([`say ${line}`]));
+
+  it('give the old image after a failure too', async () => {
+    const call = release(first, 'broken');
+    await pass(55);
+    expect([call.code, call.text]).toEqual([1, expect.stringContaining('Its old image was web:1')]);
+  });
+
+  // biome-ignore format: one case per line
+  it.each<[string, () => unknown]>([
+    ['The port of web has changed from 8080 to 9090', () => first.ship('web', 'web:2', { ports: { '80/tcp': 9090 } })],
+    ['The command also replaced api', () => first.ship('api', 'api:2')],
+    ['The command also stopped api', () => first.remove('api')],
+    ['traefik.http.routers.web now differs from that on n2', () => first.ship('web', 'web:2', router('web', 'b'))],
+  ])('warn: %s', async (warning, command) => {
+    first.ship('api', 'api:1');
+    second.ship('web', 'web:1', router('web', 'a'));
+    expect((await linesAfter(command)).slice(1)).toEqual([expect.stringContaining(`warn ${warning}`)]);
+  });
+
+  it.each([
+    ['the same', router('web', 'a')],
+    ['a renamed', router('web2', 'b')],
+    ['a disabled', { labels: { ...router('web', 'b').labels, 'traefik.enable': 'false' } }],
+  ])('do not warn of %s router', async (_kind, run) => {
+    second.ship('web', 'web:1', router('web', 'a'));
+    expect(await linesAfter(() => first.ship('web', 'web:2', run))).toHaveLength(1);
+  });
+
+  it('fail if a named service is absent, and the command has replaced one that was not named', async () => {
+    first.ship('api', 'api:1');
+    const harmless = first.redeploy('--wait=0 web,aip');
+    const mistaken = first.redeploy('--wait=0 web,aip', () => first.ship('api', 'api:2'));
+    await pass(6);
+    expect(codesOf(harmless, mistaken)).toEqual([0, 1]);
+    expect(mistaken.text).toContain('no instance of aip, but the command has replaced api');
+  });
+});
