@@ -19,6 +19,8 @@ import {
   REGISTRAR_IMAGE,
 } from '../../../src/shared/capabilities/registrar/desired/image.js';
 import { registrarName } from '../../../src/shared/capabilities/registrar/desired/paths.js';
+import { stateText } from '../../../src/shared/capabilities/registrar/live/state-text.js';
+import { workloadsIn } from '../../../src/shared/capabilities/registrar/live/workloads.js';
 import { MANAGEMENT_TOKEN } from '../../../src/shared/desired/index.js';
 import { responseHint } from '../../../src/shared/live/check-response.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
@@ -219,6 +221,59 @@ it('lists a container that Docker could not start as failed, with Docker’s err
     reason: expect.stringMatching(/cannot assign requested address.*docker start absent/),
   });
 });
+
+it('reports a worker as crashed only with proof, and leaves the status alone', async ({ onTestFinished }) => {
+  onTestFinished(async () => void (await on('docker02', 'docker rm -f $(docker ps -aq -f label=worker)')));
+  const worker = (name: string, script: string, options = ''): string =>
+    `docker run -d --name ${name} -l worker --net none ${options} --entrypoint sh ${CONSUL} -c '${script}'`;
+  const compose = '-l com.docker.compose.project=jobs -l com.docker.compose.service=mail';
+  await on(
+    'docker02',
+    [
+      worker('fails', 'exit 3', compose),
+      worker('loops', 'exit 1', '--restart always'),
+      worker('finishes', 'exit 0'),
+      worker('one-off', 'exit 3', '-l com.docker.compose.oneoff=True'),
+      worker('ignored', 'exit 3', '-l SERVICE_IGNORE=true'),
+      worker('obeys', 'exec sleep 600', '--init'),
+      worker('resists', 'exec sleep 600'),
+      worker('works', 'exec sleep 600'),
+      'docker stop -t 1 obeys resists',
+    ].join('\n'),
+  );
+  const expected = {
+    fails: 'Crashed',
+    loops: 'Restarting',
+    finishes: 'Stopped (code 0)',
+    'one-off': 'Stopped (code 3)',
+    ignored: 'Stopped (code 3)',
+    obeys: 'Stopped (code 143)',
+    resists: 'Stopped (code 137)',
+    works: 'Running',
+  };
+  const listed = async () =>
+    (await listContainers(cluster, topology, { signal, node: 'node2' })).hosts.flatMap(
+      (host) => host.containers,
+    );
+  const states = async () =>
+    Object.fromEntries(
+      (await listed())
+        .flatMap(workloadsIn)
+        .map((workload) => [workload.container, english(stateText(workload))]),
+    );
+  await expect.poll(states, { timeout: 60_000, interval: 1000 }).toMatchObject(expected);
+  const fails = (await listed()).find(({ name }) => name === 'fails');
+  expect(fails).toMatchObject({ composeService: 'mail', exitCode: 3, digests: expect.any(Array) });
+  const { problems, warnings, notes } = await statusOf(topology, secrets);
+  expect(problems).toEqual([]);
+  expect([...warnings, ...notes].filter(({ container }) => container !== undefined)).toEqual([]);
+
+  const target = { host: 'docker02', id: fails?.id ?? '', name: 'fails' };
+  const start = (confirmed: string[]) =>
+    cluster.run('start-container', topology, { ...target, confirmed }, { signal });
+  expect(await start([])).toMatchObject({ state: 'needs-confirmation', rivals: [{ kind: 'worker' }] });
+  expect(await start([`worker ${target.id}`])).toEqual({ state: 'started' });
+}, 120_000);
 
 describe('a container with an hourly check', () => {
   it('enters DNS as soon as it is ready, and stays there when the check gets its own interval', async () => {

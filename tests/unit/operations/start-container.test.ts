@@ -59,7 +59,7 @@ function verdict({ labels = { SERVICE_NAME: 'db' }, requested = false, Id, Name,
   try {
     const found = judgeTarget(
       TARGET,
-      { all, inspected: [one], options, mappings: mapContainers([one], options) },
+      { all, inspected: [one], options, agent: 'consul01', mappings: mapContainers([one], options) },
       status,
     );
     return typeof found === 'string' ? found : `${found.services} ${found.instances}`;

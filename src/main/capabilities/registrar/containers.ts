@@ -98,7 +98,8 @@ export async function inspectContainers(
   };
   // The engine's JSON has no undefined values, which dockerode's types allow.
   const inspected = await withSwarmModes(docker, all as readonly InspectedContainer[]);
-  return { all, inspected, options, mappings: mapContainers(inspected, options) };
+  const agent = locateNode(topology, node).node.container;
+  return { all, inspected, options, agent, mappings: mapContainers(inspected, options) };
 }
 
 /** Returns the instances that a labeled container would provide if it ran; undefined if it runs, or has none. */
@@ -121,13 +122,12 @@ export async function mappedContainers(
   connection: HostConnection,
   instances: AgentView['instances'] = [],
 ): Promise<readonly Named[]> {
-  const { all, inspected, options, mappings } = await inspectContainers(
+  const { all, inspected, options, mappings, agent } = await inspectContainers(
     topology,
     node,
     connection,
     instances,
   );
-  const agent = locateNode(topology, node).node.container;
   const catalog = usesTraefik(mappings)
     ? await agentApi(connection, agent)
         .catalogServices()
@@ -154,7 +154,7 @@ export async function mappedContainers(
         exitCode: run?.State.Status === 'exited' ? run.State.ExitCode : undefined,
         defines: container && definedBy(mapping, container, options),
       }),
-      ...(run && !isOwn && isWorker(mapping, run) && { worker: true as const }),
+      ...(run && isWorker(mapping, run, agent) && { worker: true as const }),
       ...(isOwn ? { own: true } : {}),
     };
   });
@@ -229,7 +229,10 @@ async function onHost(
   const declared = (node.services ?? []).map(({ id }) => id);
   const containers = mapped
     .filter(isWanted)
-    .map((one) => ({ ...one, ...defined({ crash: health && one.run && crashOf(one, one.run, status) }) }))
+    .map((one) => ({
+      ...one,
+      ...defined({ crash: health && one.run && crashOf(one, one.run, status, node.container) }),
+    }))
     .map((one) => listed(one, agent, health === undefined ? 'off' : health.status))
     .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   return {

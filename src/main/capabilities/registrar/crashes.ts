@@ -35,9 +35,12 @@ export function mayBeWorker(labels: Labels): boolean {
   return !isOwn && !isOneOff;
 }
 
-/** Returns whether a container is an application's that has no label. Swarm's tasks do not count, because Swarm replaces them. */
-export const isWorker = ({ reasons }: ContainerMapping, run: Run): boolean =>
-  reasons.some(({ code }) => code === 'not-labelled') && mayBeWorker(run.Config?.Labels);
+/**
+ * Returns whether a container is an application's that has no label. Swarm's tasks do not count, because Swarm replaces them.
+ * @param agent the name of the agent's container, which lacks Raftyard's labels if another tool created it
+ */
+export const isWorker = ({ name, reasons }: ContainerMapping, run: Run, agent: string): boolean =>
+  name !== agent && reasons.some(({ code }) => code === 'not-labelled') && mayBeWorker(run.Config?.Labels);
 
 /** Returns the Compose project and service of a container. */
 export const composeNames = ({ Config }: Run) =>
@@ -61,6 +64,7 @@ export function crashOf(
   mapping: ContainerMapping,
   run: Run,
   status: RegistrarStatus | undefined,
+  agent: string,
 ): ContainerCrash | undefined {
   const { id, services, reasons } = mapping;
   const crash = faultOf(id, run, status);
@@ -69,7 +73,7 @@ export function crashOf(
   // Nothing says that a worker should be running, so only proof counts. A signal to stop is a request, even if Docker did not send it.
   const wasSignaled = crash.cause === 'failed' && STOP_CODES.includes(crash.exitCode);
   const isProven = crash.cause !== 'unknown' && !wasSignaled;
-  return isProven && isWorker(mapping, run) ? crash : undefined;
+  return isProven && isWorker(mapping, run, agent) ? crash : undefined;
 }
 
 function faultOf(id: string, run: Run, status: RegistrarStatus | undefined): ContainerCrash | undefined {

@@ -84,7 +84,7 @@ export async function failedContainers(
     (container) =>
       mayBeService(topology, container) && /^(host$|container:)/.test(container.HostConfig.NetworkMode),
   );
-  const { all, inspected, options, mappings } = await inspectContainers(
+  const { all, inspected, options, mappings, agent } = await inspectContainers(
     topology,
     node,
     connection,
@@ -95,12 +95,12 @@ export async function failedContainers(
   const status = await lastStatus(topology, connection);
   const failed = mappings.flatMap((mapping, index): FailedContainer[] => {
     const [run, container, { id, name }] = [all[index], inspected[index], mapping];
-    if (run === undefined || container === undefined || isWorker(mapping, run)) return [];
+    if (run === undefined || container === undefined || isWorker(mapping, run, agent)) return [];
     const subject = msg`container ${name} on ${host}`;
     const written = readSettings(container, options).flatMap(
       (one) => (one.name === 'name' && one.value) || [],
     );
-    const crash = crashOf(mapping, run, status);
+    const crash = crashOf(mapping, run, status, agent);
     if (crash === undefined) {
       const reason = [...mapping.reasons, ...(status?.containers[id] ?? [])].find(preventsRegistration);
       if (reason === undefined || !run.State.Running) return [];
@@ -145,7 +145,7 @@ export async function failedContainers(
   });
   const crashedWorkers = mappings.flatMap((mapping, index): CrashedWorker | [] => {
     const [run, { id, name }] = [all[index], mapping];
-    const crash = run && isWorker(mapping, run) && crashOf(mapping, run, status);
+    const crash = run && isWorker(mapping, run, agent) && crashOf(mapping, run, status, agent);
     if (!crash) return [];
     const endedAt = endOf(run, crash);
     return {

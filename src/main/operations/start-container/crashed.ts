@@ -33,7 +33,7 @@ export function placeOf(topology: Topology, { host }: ContainerTarget): ReturnTy
 /** @throws RaftyardError conflict if the container is no longer what the user saw, usage if Raftyard never starts it */
 export function judgeTarget(
   { host, id, name }: ContainerTarget,
-  { all, inspected, options, mappings }: Awaited<ReturnType<typeof inspectContainers>>,
+  { all, inspected, options, mappings, agent }: Awaited<ReturnType<typeof inspectContainers>>,
   status: RegistrarStatus | undefined,
 ): Crashed | 'running' | 'worker' {
   const refusal = (code: 'conflict' | 'usage', message: Message, hint: Message): RaftyardError =>
@@ -56,7 +56,7 @@ export function judgeTarget(
       msg`the container ${name} is a Swarm task`,
       msg`Swarm replaces a task that has ended.`,
     );
-  const crash = crashOf(mapping, run, status);
+  const crash = crashOf(mapping, run, status, agent);
   if (run.State.Restarting || (run.State.Running && crash !== undefined))
     throw refusal(
       'conflict',
@@ -70,7 +70,7 @@ export function judgeTarget(
       msg`the container ${name} has not crashed`,
       msg`Raftyard starts only a container that has failed, and none that was stopped or paused on purpose.`,
     );
-  if (isWorker(mapping, run)) return 'worker';
+  if (isWorker(mapping, run, agent)) return 'worker';
   const own = mapContainers([asRunning(container)], options).flatMap(({ services }) => services);
   const written = readSettings(container, options).flatMap((one) => (one.name === 'name' && one.value) || []);
   return {

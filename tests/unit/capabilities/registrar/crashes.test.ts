@@ -10,6 +10,7 @@ interface Case extends Partial<Run['State']> {
   readonly exit?: Partial<ContainerExit>;
   readonly uptime?: number;
   readonly reason?: 'not-labelled' | 'one-off' | 'swarm-not-labelled';
+  readonly agent?: string;
   readonly labels?: Record<string, string>;
 }
 
@@ -19,6 +20,7 @@ function verdict({
   uptime = 2000,
   reason,
   labels = {},
+  agent = 'consul01',
   ...state
 }: Case): string | undefined {
   const State = { Status: 'exited', ExitCode: 137, StartedAt: new Date(STARTED).toISOString(), ...state };
@@ -32,6 +34,7 @@ function verdict({
       containers: {},
       ...(exit && { exits: { a: { at: STARTED + 1000, requested: false, code: 137, streak: 1, ...exit } } }),
     },
+    agent,
   );
   return crash && `${crash.cause} ${crash.error ?? crash.exitCode}`;
 }
@@ -81,6 +84,7 @@ it.each<[string, Case, string | undefined]>([
   ['has finished', { ExitCode: 0, exit: { code: 0 } }, undefined],
   ['is a job of Compose', { labels: { 'com.docker.compose.oneoff': 'True' }, exit: {} }, undefined],
   ['is Raftyard’s', { labels: { 'raftyard.cluster': 'a' }, exit: {} }, undefined],
+  ['is an agent of another tool', { agent: 'api', exit: {} }, undefined],
   ['is a task of Swarm', { reason: 'swarm-not-labelled', exit: {} }, undefined],
 ])('needs proof for a container without a label that %s', (_, given, expected) => {
   expect(verdict({ reason: 'not-labelled', ...given })).toBe(expected);

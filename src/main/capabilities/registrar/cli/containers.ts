@@ -51,7 +51,9 @@ function rowsOf(container: ListedContainer, { say }: Style): (readonly string[])
 
 function painted(line: string, container: ListedContainer, style: Style): string {
   const { refused, remarks, services, ports } = container;
-  const hasFailed = refused || workloadsIn(container).some(({ state }) => isFailure(state));
+  // Without a registrar, no service is registered.
+  const hasFailed =
+    refused || workloadsIn(container).some(({ state }) => isFailure(state) && state !== 'unregistered');
   if (hasFailed) return style('red', line);
   if (remarks !== undefined) return style('yellow', line);
   const isUnreachable = services.length === 0 && ports?.length === 0;

@@ -120,5 +120,3 @@ export const groupName = ({
   composeService,
 }: Pick<ListedContainer, 'name' | 'project' | 'composeService'>): string =>
   project === undefined || composeService === undefined ? name : `${project}-${composeService}`;
-
-export { failuresFirst } from './order.js';
