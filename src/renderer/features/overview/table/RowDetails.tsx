@@ -54,7 +54,9 @@ export function RowDetails({ row, replicas, columns, liveState }: RowDetailsProp
   const { place, crash, state, instance } = replica;
   const { host, node, datacenter } = place;
   const listing = remarkedIn(columns).find((remarked) => remarked.host === host);
-  const container = listing?.containers.find(({ id }) => id === replica.listed?.id);
+  const remarks = listing?.containers.find(({ id }) => id === replica.listed?.id)?.remarks;
+  // The host's listing may have a crash that the live state has overtaken.
+  const container = replica.listed && { ...replica.listed, ...(remarks && { remarks }) };
   const name = replica.container ?? instance ?? row.name;
   const workloads = place.workloads.filter((workload) => workload.container === name);
   const stale = listing?.stale.find(({ id }) => id === instance);
