@@ -229,6 +229,6 @@ describe('columns', () => {
     const stale = [{ id: 'web', name: 'web', address: '', port: 80, reason: msg`crashed` }];
     const all = [host(1, []), lost(2), host(3, [], { registrar: 'stopped' }), host(4, [], { stale })];
     const troubles = tableOf(all).columns.map(({ places }) => english(troubleOf(places[0]) ?? ''));
-    expect(troubles).toEqual(['', 'Cannot be read', 'Registrar stopped', '1 stale instance']);
+    expect(troubles).toEqual(['', 'Unreadable', 'Registrar stopped', '1 stale instance']);
   });
 });

@@ -100,7 +100,7 @@ export function Grid({
     event.preventDefault();
   };
 
-  const tracks = columns.map(({ kind }) => (kind === 'hosts' ? 'minmax(240px, 3fr)' : 'minmax(84px, 1fr)'));
+  const tracks = columns.map(({ kind }) => (kind === 'hosts' ? 'minmax(240px, 3fr)' : 'minmax(92px, 1fr)'));
   const headCursor = y === HEAD ? x : undefined;
   return (
     <table

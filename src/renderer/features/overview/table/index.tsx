@@ -59,7 +59,11 @@ export function ServiceTable({
             onChange={setQuery}
             data-testid="table-search"
           />
-          <IconButton label={msg`Refresh`} onClick={refreshHostContainers} data-testid="refresh-containers">
+          <IconButton
+            label={msg`Refresh`}
+            onClick={() => refreshHostContainers()}
+            data-testid="refresh-containers"
+          >
             <RefreshCw size={14} />
           </IconButton>
           {!registers && (

@@ -125,7 +125,7 @@ export const REGISTRAR_TEXT: Readonly<Record<RegistrarState, Message>> = {
 
 /** Returns in a few words why a host needs attention; undefined if it does not. */
 export function troubleOf({ reading, listing }: Place): Message | undefined {
-  if (reading === 'failed') return msg`Cannot be read`;
+  if (reading === 'failed') return msg`Unreadable`;
   if (listing === undefined) return undefined;
   const { registrar, problem, stale } = listing;
   if (registrar !== 'running' && registrar !== 'off') return REGISTRAR_TEXT[registrar];
