@@ -54,6 +54,12 @@ const eventMessages = ({
   'registrar-failed': msg`The registrar of ${strong(node)} stopped working`,
   'registrar-working': msg`The registrar of ${strong(node)} is working`,
   'service-crashed': msg`A container of ${strong(service)} crashed on ${node}`,
+  redeployed: msg`${strong(service)} ${from} → ${to} on ${node}`,
+  'redeployed-as': msg`${strong(service)} was redeployed on ${node}, and runs ${to}`,
+  'redeployed-unread': msg`The redeploy of ${strong(service)} on ${node} ended; its image could not be read`,
+  'redeploy-idle': msg`The redeploy of ${strong(service)} on ${node} ended without a new container`,
+  'redeploy-failed': msg`The redeploy of ${strong(service)} on ${node} failed`,
+  'redeploy-failed-as': msg`The redeploy of ${strong(service)} on ${node} failed: ${from === '' ? to : `${from} → ${to}`}`,
   'name-gone': goneText({ datacenter, service, tags }, false),
   'name-back': msg`${strong(service)} answers again`,
   stale: msg`No server of ${strong(datacenter)} responds; the data shown is no longer updated`,
@@ -105,6 +111,13 @@ export function eventLine(event: LiveEvent): EventLine {
       };
     case 'maintenance-off':
       return { key: service === undefined ? 'node-maintained' : 'service-maintained', tone: 'good' };
+    case 'redeployed':
+      if (event.to === undefined) return { key: 'redeployed-unread', tone: 'muted' };
+      return { key: event.from === undefined ? 'redeployed-as' : kind, tone: 'accent' };
+    case 'redeploy-idle':
+      return { key: kind, tone: 'muted' };
+    case 'redeploy-failed':
+      return { key: event.to === undefined ? kind : 'redeploy-failed-as', tone: 'bad' };
     case 'leader-lost':
       return { key: kind, tone: 'bad' };
     case 'leader-moved':

@@ -2,6 +2,7 @@
 import { visibleIn } from '../reading.js';
 import { type Evidence, lastKnown } from './evidence.js';
 import { type Companion, FAILED_COMPANION } from './problems.js';
+import { RedeployEvents } from './redeploy-events.js';
 import type { HostSurvey } from './survey.js';
 import type { LiveEvent } from './types.js';
 
@@ -9,10 +10,15 @@ type Draft = Pick<LiveEvent, 'kind' | 'service'>;
 
 /** Compares with the last successful reading, so that neither a failed read nor a new watch hides a change. */
 export class HostEvents {
+  readonly redeploys = new RedeployEvents();
   readonly #known = new Map<string, { readonly at: number; readonly failing: readonly string[] }>();
 
   /** Returns the events since the last call. What is read for the first time has not changed. */
-  next({ datacenters, hosts, survey }: Evidence, at: string): LiveEvent[] {
+  next(evidence: Evidence, at: string): LiveEvent[] {
+    return [...this.#outages(evidence, at), ...this.redeploys.next(evidence, Date.now())];
+  }
+
+  #outages({ datacenters, hosts, survey }: Evidence, at: string): LiveEvent[] {
     const surveys = new Map(survey.hosts.map((one) => [one.host, one]));
     // A host that is still being set up has no outage.
     for (const { name, container } of hosts)

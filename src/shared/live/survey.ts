@@ -237,6 +237,7 @@ const failedContainer = z.object({
   /** Docker's full ID of a container that has crashed or exited. */
   id: name.exactOptional(),
   exitCode: number.exactOptional(),
+  image: name.exactOptional(),
   /** Docker starts it again by itself. */
   restarting: z.literal(true).exactOptional(),
   /** `exit`: it ended with an error, but nothing proves that it crashed. */
@@ -314,7 +315,10 @@ const host = z.object({
   ).exactOptional(),
   failedContainers: reading(list(failedContainer, 1000)).optional(),
   /** The instances of the containers that run, and when those started. */
-  startedInstances: list(z.object({ id: name, service: name, at: time }), 100_000).optional(),
+  startedInstances: list(
+    z.object({ id: name, service: name, at: time, image: name.exactOptional() }),
+    100_000,
+  ).optional(),
   /** Read with `failedContainers`, and absent if that read has failed. */
   crashedWorkers: list(crashedWorker, 1000).optional(),
   /** Only in the reports of release 652b9840. */

@@ -374,6 +374,9 @@ export type LiveEventKind =
   | 'service-crashed'
   | 'name-gone'
   | 'name-back'
+  | 'redeployed'
+  | 'redeploy-idle'
+  | 'redeploy-failed'
   | 'stale'
   | 'fresh'
   | 'wan-cut'
@@ -386,7 +389,7 @@ export interface LiveEvent {
   readonly kind: LiveEventKind;
   readonly datacenter: string;
   readonly node?: string;
-  /** Previous and new leader or state; `to`: the other datacenter of a WAN link. */
+  /** Previous and new leader, state or version; `to`: the other datacenter of a WAN link. */
   readonly from?: string;
   readonly to?: string;
   readonly votersAlive?: number;

@@ -8,7 +8,7 @@ import {
   workloadsIn,
   workloadsOf,
 } from '../../../src/shared/capabilities/registrar/live/workloads.js';
-import type { LiveState } from '../../../src/shared/live/index.js';
+import { type LiveState, problem } from '../../../src/shared/live/index.js';
 import { statusOf } from '../../../src/shared/live/status.js';
 import type { HostSurvey } from '../../../src/shared/live/survey.js';
 import { complete } from '../../../src/shared/reading.js';
@@ -78,6 +78,14 @@ const shown = (liveState: LiveState, listing?: Parameters<typeof workloadsOf>[0]
     (workload) =>
       `${workload.name} ${english(stateText(workload))}${workload.listed?.crash ? ', listed' : ''}`,
   );
+
+it('an instance that a redeploy has withdrawn is not unknown until the next listing', () => {
+  const claim = problem('service-redeploying', { ...PLACE, service: 'mailer' }, msg`redeploying`);
+  expect(shown({ ...QUIET, problems: [claim] }, listingOf([SERVING], PASSES))).toEqual([
+    'mailer Redeploying',
+  ]);
+  expect(shown(QUIET, listingOf([SERVING], PASSES))).toEqual(['mailer Unknown']);
+});
 
 describe('the newer reading wins', () => {
   it.each<[string, LiveState, ListedContainer[], LiveState, string[], number]>([

@@ -13,6 +13,7 @@ import type { FailedContainer } from '../../../shared/live/survey.js';
 import type { CrashedWorker } from '../../../shared/live/types.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import { defined } from '../../../shared/values/defined.js';
 import type { NodeLocation } from '../../engine/agents/servers.js';
 import type { HostConnection } from '../../host/types.js';
 import type { LabeledContainers } from '../contract.js';
@@ -67,6 +68,9 @@ function endOf({ State, Created }: Docker.ContainerInspectInfo, { cause }: Conta
   if (cause !== 'start-failed') return Date.parse(State.FinishedAt);
   return State.Status === 'created' ? Date.parse(Created) : 0;
 }
+
+const imageOf = (container: Docker.ContainerInspectInfo | undefined) =>
+  defined({ image: container?.Config.Image });
 
 /** @throws Docker's errors, and those of the connection */
 export async function failedContainers(
@@ -127,6 +131,7 @@ export async function failedContainers(
         kind: crash.cause === 'unknown' ? 'exit' : 'crash',
         ...(crash.cause === 'start-failed' && { notStarted: true }),
         message: crashText(subject, crash),
+        ...imageOf(run),
         services: [...new Set(own.length > 0 ? own.map(({ Name }) => Name) : written)],
         instances: lost.map(({ ID }) => ID),
         ...(own.length > 0 && {
@@ -140,7 +145,7 @@ export async function failedContainers(
   const started = mappings.flatMap(({ name, services }, index) => {
     const at = Date.parse(all[index]?.State.StartedAt ?? '');
     return at > 0 && !crashed.has(name)
-      ? services.map(({ ID, Name }) => ({ id: ID, service: Name, at }))
+      ? services.map(({ ID, Name }) => ({ id: ID, service: Name, at, ...imageOf(all[index]) }))
       : [];
   });
   const crashedWorkers = mappings.flatMap((mapping, index): CrashedWorker | [] => {

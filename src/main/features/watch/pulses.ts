@@ -2,6 +2,7 @@
 
 import type Docker from 'dockerode';
 import { answers, PENDING } from '../../../shared/live/evidence.js';
+import { redeploysIn } from '../../../shared/live/redeploys.js';
 import type { Survey } from '../../../shared/live/survey.js';
 import type { NodeLocation } from '../../engine/agents/servers.js';
 import { containersOn } from '../../engine/observe/containers.js';
@@ -65,11 +66,15 @@ export class Pulses {
         Promise.all(pulses.map((pulse) => pulse(topology, listed, connection))),
       );
       if (taken.state !== 'complete') return IDLE_MS;
-      const sign = JSON.stringify(taken.value);
+      const seen = observer.datacenter(place.datacenter);
+      // A redeploy may end without a change of the list, and its event needs a reading from after its end.
+      const turns = redeploysIn(seen).flatMap(({ node, service, phase }) =>
+        node === place.name && phase === 'turn' ? service : [],
+      );
+      const sign = JSON.stringify([taken.value, turns]);
       const at = performance.now();
       if (sign !== (known ?? sign)) due = CHECKS_AFTER_MS.map((ms) => at + ms);
       known = sign;
-      const seen = observer.datacenter(place.datacenter);
       // The first survey comes late, and withholds its errors, so the cluster would look healthy until the second.
       const isFirst =
         !this.#checked.has(place.host) && aliveIn(seen) !== undefined && seen.servers.some(answers);

@@ -94,7 +94,8 @@ export class LiveSession {
   }
 
   #sendEvents(events: readonly LiveEvent[]): void {
-    if (events.length > 0) this.#outbox.send('live:events', events);
+    const news = events.filter((event) => !this.#hostEvents.redeploys.isStep(event, Date.now()));
+    if (news.length > 0) this.#outbox.send('live:events', news);
   }
 
   async start(text: string): Promise<void> {

@@ -125,6 +125,12 @@ const troubledAt = oncePer(({ verdicts = [] }: LiveState) =>
     placeOf,
   ),
 );
+const redeploysAt = oncePer((problems: LiveState['problems']) =>
+  groupBy(
+    problems.filter(({ code }) => code === 'service-redeploying'),
+    placeOf,
+  ),
+);
 const uncheckedIn = oncePer(withoutChecks);
 
 /** Returns the state of an instance in the catalog. A verdict does not report one that a mute accepts. */
@@ -324,12 +330,20 @@ export function workloadsOf(sources: Sources): Workload[] {
       instance: id,
     };
   });
+  // The catalog has a redeploy's claim before it loses the instances, whereas the listing learns of it seconds later.
+  const claims = isOutdated ? NONE : (redeploysAt(liveState.problems).get(place) ?? NONE);
+  const duringRedeploy = (workload: Workload): Workload => {
+    const isMissing =
+      workload.isService && (workload.state === 'unknown' || workload.state === 'unregistered');
+    const isClaimed = claims.some(({ service }) => service?.toLowerCase() === workload.name.toLowerCase());
+    return isMissing && isClaimed ? { ...workload, state: 'redeploying' } : workload;
+  };
   const known = new Set([...registeredIds, ...reaped.map(({ id }) => id)]);
   return [
     ...crashed,
     ...inCatalog,
     ...gone,
-    ...others.flatMap((container) => ofListed(container, known)),
+    ...others.flatMap((container) => ofListed(container, known)).map(duringRedeploy),
     ...planned(isOutdated ? 'unknown' : 'planned', known),
   ];
 }
