@@ -6,6 +6,9 @@ import { namesIn, type Survey } from './survey.js';
 
 const MOST_GUESSES = 5;
 
+/** The datacenter's nodes without this host's; undefined if they could not be read. */
+export type OtherNodes = readonly CatalogNode[] | undefined;
+
 /** Remembers where redeploys have seen instances, because the catalog forgets one whose container is stopped or removed. */
 export class Sightings {
   readonly #nodes = new Map<string, Set<string>>();
@@ -24,24 +27,23 @@ export class Sightings {
   }
 }
 
-const listOf = (nodes: readonly CatalogNode[], separator: string): string =>
-  nodes.map(({ Node, Address }) => `${Node} (${Address})`).join(separator);
-
-function whereToRepair(name: string, sightings: Sightings, otherNodes: readonly CatalogNode[]): string {
-  const down = otherNodes.filter(({ Node }) => sightings.nodesOf(name).includes(Node));
+function whereToRepair(name: string, sighted: readonly string[], otherNodes: OtherNodes): string {
+  const withAddress = ({ Node, Address }: CatalogNode): string => `${Node} (${Address})`;
+  // A node that has left the cluster needs no repair.
+  const down = otherNodes?.filter(({ Node }) => sighted.includes(Node)).map(withAddress) ?? sighted;
   if (down.length > 0)
-    return `${name} is down on ${listOf(down, ' and ')}. Run the same redeploy there first, or start its container.`;
-  const canGuess = otherNodes.length > 0 && otherNodes.length <= MOST_GUESSES;
-  const where = canGuess ? listOf(otherNodes, ' or ') : 'another host';
+    return `${name} is down on ${down.join(' and ')}. Run the same redeploy there first, or start its container.`;
+  const guesses = otherNodes?.map(withAddress) ?? [];
+  const canGuess = guesses.length > 0 && guesses.length <= MOST_GUESSES;
+  const where = canGuess ? guesses.join(' or ') : 'another host';
   return `If the container of ${name} on ${where} is stopped or removed, run the same redeploy there first. Otherwise, start one there.`;
 }
 
-/** @param otherNodes those of the datacenter, without this host's */
 export const lastInstanceAdvice = (
   last: readonly Survey[],
   sightings: Sightings,
-  otherNodes: readonly CatalogNode[],
+  otherNodes: OtherNodes,
 ): string[] => [
   `No other host has a healthy instance of ${namesIn(last)}.`,
-  ...last.map(({ name }) => whereToRepair(name, sightings, otherNodes)),
+  ...last.map(({ name }) => whereToRepair(name, sightings.nodesOf(name), otherNodes)),
 ];

@@ -1,4 +1,4 @@
-/** The stages of a redeploy: take the turn, withdraw, let the command run, and verify what it has left. */
+/** The stages of a redeploy: wait for this host's earlier runs, take the turn, withdraw, and replace. */
 import type { Duplex } from 'node:stream';
 import { messageOf } from '../http.js';
 import { Blockage } from './blockage.js';

@@ -1,10 +1,10 @@
 /** Waits until a run may replace this host's instances, and decides which of them leave DNS. */
-import type { CatalogNode } from '../agent.js';
 import type { Run } from './host.js';
 import { isSameName, isUndecided } from './instances.js';
-import { lastInstanceAdvice } from './last-instance.js';
+import { lastInstanceAdvice, type OtherNodes } from './last-instance.js';
 import { BEAT_MS, claimsIn, type Place, Queue } from './queue.js';
 import { Failure, type Reading } from './reader.js';
+import { seconds } from './request.js';
 import { healthyElsewhere, namesIn, obstacleOf, type Survey, servingIn } from './survey.js';
 
 /** An election, or a registrar that has just started, needs this long. */
@@ -47,13 +47,13 @@ async function join(run: Run): Promise<number> {
   });
 }
 
-/** Returns the datacenter's other nodes. They serve only as advice, so a failed read makes that less exact. */
-async function readOtherNodes({ host }: Run): Promise<CatalogNode[]> {
+/** The nodes serve only for advice, so a failed read stops nothing. */
+async function readOtherNodes({ host }: Run): Promise<OtherNodes> {
   const nodes = await host
     .agent()
     .nodesForDns()
-    .catch(() => []);
-  return nodes.filter(({ Node }) => !isSameName(Node, host.settings().node));
+    .catch(() => undefined);
+  return nodes?.filter(({ Node }) => !isSameName(Node, host.settings().node));
 }
 
 /** Returns a function that says whether a condition has been true, at each call, for at least `ms`. */
@@ -76,7 +76,7 @@ class Wait {
   constructor(
     private readonly run: Run,
     ticket: number,
-    private readonly otherNodes: readonly CatalogNode[],
+    private readonly otherNodes: OtherNodes,
   ) {
     this.#queue = new Queue(ticket);
     this.#ticket = ticket;
@@ -110,7 +110,7 @@ class Wait {
 
     const advice = lastInstanceAdvice(last, this.run.host.sightings, this.otherNodes);
     if (isRepairOverdue) throw new Failure(...advice, 'Or pass --last to accept an interruption.');
-    this.run.blockage.sayOnce('repair', ...advice, `Waiting up to ${REPAIR_MS / 1000} s for that to begin.`);
+    this.run.blockage.sayOnce('repair', ...advice, `Waiting up to ${seconds(REPAIR_MS)} for that to begin.`);
     if (place.nextTicket !== undefined) this.#letPass(place.nextTicket, reading);
     return undefined;
   }

@@ -87,6 +87,19 @@ describe('the resolver’s watchdog', () => {
     await expectEmptyPlan();
   });
 
+  more.it('forgets a stop that a labeled container has outlived', async () => {
+    const own = (kind: string) => `$(docker ps -aq -f label=raftyard.${kind})`;
+    await onHost(`docker stop ${AGENT} ${own('registrar')} ${RESOLVER}`);
+    await until('the watchdog’s decision', 60_000, async () =>
+      (await onHost('journalctl -q -o cat -t raftyard-resolver -n 1')).includes('has outlived the stop'),
+    );
+    await onHost('docker stop web; sleep 11; docker start web');
+    await sleep(QUIET_MS + 2000);
+    expect(await running()).toEqual(['resolver']);
+    await onHost(`docker start ${AGENT} ${own('registrar')}`);
+    await untilWebResolves();
+  });
+
   const stopByRaftyard = async () => {
     const context = newContext(plain);
     await startOrStop(plain, 'node1', 'stop', context, true).finally(() => context.close());

@@ -103,6 +103,10 @@ export const CLUSTER_RISKS = {
     msg`A firewall keeps containers from a service on their own host`,
     msg`Allow the service’s port from Docker’s bridges.`,
   ),
+  'redeploy-stalled': entry(
+    msg`A redeploy has been in one stage for ten minutes`,
+    msg`If its command has hung, kill that, so that other hosts get their turn.`,
+  ),
   'env-file-outdated': entry(msg`An application’s env file is outdated`, APPLY),
   'old-file-changed': entry(
     msg`Someone changed a file that the agent has not read since its adoption`,
