@@ -11,7 +11,7 @@ import { percentile } from './live.mjs';
 export const VIS = '10.1.5';
 export const FRAMES = 120;
 /** Otherwise every fast frame takes the display's refresh interval of 16.7 ms. */
-const UNLIMITED = ['--disable-frame-rate-limit', '--disable-gpu-vsync'];
+export const UNLIMITED = ['--disable-frame-rate-limit', '--disable-gpu-vsync'];
 /** Cards in a view that has been fitted; a crowded canvas paints its tiles in the same frame. */
 const SHOWN = '.react-flow__viewport:not([style*="translate(0px, 0px)"]) .react-flow__node-card';
 const SETTLE_MS = 700;
