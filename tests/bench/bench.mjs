@@ -144,6 +144,8 @@ const PARTS = {
     return (await import('./lib/agreement.mjs')).agreementPart(hosts, givenImage(hosts), rounds);
   },
   filter: async (_hostsOf, folder, rounds) => (await import('./lib/filter.mjs')).filterPart(folder, rounds),
+  table: async (_hostsOf, folder, rounds) =>
+    (await import('./lib/service-table.mjs')).tablePart(folder, rounds),
   'address-commands': async (hostsOf, _folder, rounds) => {
     const hosts = await hostsOf(1);
     return (await import('./lib/address-commands.mjs')).addressCommandsPart(hosts, givenImage(hosts), rounds);
