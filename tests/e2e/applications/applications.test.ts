@@ -5,6 +5,7 @@ import { FULLY_SECURED, removeHost, setField } from '../../../src/shared/topolog
 import { CONSUL, rangeDocument, rootScript } from '../../integration/support/range.js';
 import { afterEarlierTests, more } from '../../integration/support/steps.js';
 import { withSteadyLeader } from '../../support/shortcuts.js';
+import { findings } from '../axe.js';
 import { appOnRange } from '../fixture.js';
 import { DoctorDialog } from '../pages/doctor.js';
 
@@ -76,27 +77,28 @@ it('creates a management token after confirmation', async ({ app, page }) => {
   await page.keyboard.press('Escape');
 });
 
-it('lists each container with its service, or the reason it has none', async ({ page, main, services }) => {
+it('lists each container with its service, or the reason it has none', async ({
+  page,
+  main,
+  overview,
+  services,
+}) => {
   await onHost(
     `${RUN} --name web -p 8080:80 -l SERVICE_NAME=web ${CONSUL} 600
      ${RUN} --name bad -p 8081:80 -l SERVICE_NAME=bad -l SERVICE_CHECK_SCRIPT=true ${CONSUL} 600`,
   );
   await main.show('Topology');
   await page.getByTestId('node-rows-node1').getByTestId('row-web').waitFor();
-  await main.show('Services');
-  await page.getByTestId('container-web').getByText('web.service.consul:8080').waitFor();
-  expect(await page.getByTestId('container-web').getByTestId('resolves').getAttribute('data-state')).toBe(
-    'no',
-  );
-  expect(await page.getByTestId('container-bad').getAttribute('data-refused')).toBe('true');
+  await (await overview.open('bad')).locator('[data-testid="container-bad"][data-refused="true"]').waitFor();
+  await (await overview.open('web')).getByText('web.service.consul:8080').waitFor();
+  await overview.panel.locator('[data-testid="resolves"][data-state="no"]').waitFor();
   await page.getByTestId('container-web').getByText('No check', { exact: true }).waitFor();
   await page.getByTestId('container-web').getByTestId('show-labels').click();
   expect(await page.getByTestId('labels-run').textContent()).toBe('-l SERVICE_CHECK_HTTP=/');
   await page.keyboard.press('Escape');
-  await main.show('Overview');
-  await page.getByTestId('overview-services').getByText('1 instance · No check').waitFor();
+  await overview.cellIn('none', 'web').waitFor();
+  await page.getByTestId('close-panel').click();
   await main.show('Services');
-  await services.tab('Catalog');
   await page.getByTestId('service-web').getByText('No check', { exact: true }).waitFor();
   expect(await services.review('web', 'deregister')).toContain('The registrar would register it again');
   await page.keyboard.press('Escape');
@@ -114,15 +116,42 @@ it('lists each container with its service, or the reason it has none', async ({ 
   await services.choose('From host', 'docker01');
   await expect.poll(() => page.getByRole('combobox', { name: 'From container' }).inputValue()).toBe('bad');
   expect(await page.getByTestId('place-agent').count()).toBe(0);
-  await services.tab('Containers');
+});
+
+it('marks two versions in the table, which works by keyboard', async ({ page, main, overview }) => {
+  const compose = '-l com.docker.compose.project=shop -l com.docker.compose.service=jobs';
+  const replica = (tag: number): string =>
+    `docker tag ${CONSUL} jobs:${tag}; ${RUN} --name jobs${tag} ${compose} jobs:${tag} 600`;
+  await onHost(`${replica(1)}; ${replica(2)}; docker exec jobs2 sh -c 'echo second >/proc/1/fd/1'`);
+  await main.show('Overview');
+  await page.getByTestId('refresh-containers').click();
+  await overview.row('shop-jobs').getByText('2 versions').waitFor();
+  const table = page.getByTestId('service-table');
+  expect(await table.getByRole('rowheader').locator('strong').allTextContents()).toEqual([
+    'bad',
+    'shop-jobs',
+    'web',
+  ]);
+  expect(await table.locator('[tabindex="0"], button:not([tabindex="-1"])').count()).toBe(1);
+
+  await table.getByRole('columnheader').first().focus();
+  for (const key of ['ArrowDown', 'ArrowDown', 'End', 'Enter']) await page.keyboard.press(key);
+  await overview.panel.locator('h2:focus').getByText('shop-jobs').waitFor();
+  await overview.panel.getByRole('button', { name: /jobs2/ }).press('Enter');
+  await overview.panel.getByText('jobs:2').waitFor();
+  await page.getByTestId('log-tail').getByText('second').waitFor();
+  expect(await findings(page)).toEqual([]);
+  await page.keyboard.press('Escape');
+  await overview.cell('shop-jobs').and(page.locator(':focus')).waitFor();
+  await onHost('docker rm -f jobs1 jobs2');
 });
 
 const kill = (name: string): Promise<string> =>
   onHost(`kill -KILL "$(docker inspect -f '{{.State.Pid}}' ${name})"`);
 const stateOf = (name: string): Promise<string> => onHost(`docker inspect -f '{{.State.Status}}' ${name}`);
 
-it('shows a crashed container with its exit code and its log', async ({ page, main, overview }) => {
-  await main.show('Overview');
+it('shows a crashed container with its exit code and its log', async ({ page, overview }) => {
+  await overview.showProblems();
   await page
     .getByTestId('overview')
     .getByTestId('problem-container-unregistered')
@@ -133,13 +162,15 @@ it('shows a crashed container with its exit code and its log', async ({ page, ma
   const crash = page.getByTestId('overview').getByTestId('problem-name-down');
   await crash.getByText(/web on docker01 crashed with exit code 137.*Its log may show the cause/).waitFor();
   expect(await overview.health.textContent()).toMatch(/^1 service down/);
-  await page.getByTestId('overview-services').getByText('0 of 1 healthy').waitFor();
   await crash.getByRole('button', { name: 'Show containers' }).click();
+  await page.getByTestId('service-table').locator(':focus').waitFor();
+  await overview.cellIn('crashed', 'web').click();
   await page
     .getByTestId('container-web')
     .getByText(/exit code 137/)
     .waitFor();
-  await page.getByTestId('container-verdict').getByText('Service web is down').waitFor();
+  await crash.getByText('Service web is down').waitFor();
+  await page.getByTestId('log-tail').getByText('last words').waitFor();
   expect(await page.getByTestId('container-web').textContent()).not.toContain('docker logs');
   await page.getByTestId('container-web').getByTestId('crash-logs').click();
   await page.getByTestId('log-lines').getByText('last words').waitFor();
@@ -227,7 +258,7 @@ it('marks the card of a failed registrar within 15 seconds, and lists the events
       /registrar of docker01 is working.*registrar of docker01 stopped working.*web crashed on docker01/,
     );
   await page.getByRole('tab', { name: 'Problems' }).click();
-  await main.show('Services');
+  await main.show('Overview');
 });
 
 it.runIf(more.MORE)(
@@ -235,10 +266,11 @@ it.runIf(more.MORE)(
   async ({ page, main, services, plan }) => {
     await onHost('docker stop $(docker ps -qf label=raftyard.registrar); docker rm -f web');
     await page.getByTestId('refresh-containers').click();
-    await page.getByText('Registrar stopped').waitFor();
+    await page.getByRole('columnheader', { name: 'Registrar stopped' }).click();
     await page.getByTestId('stale-web').getByRole('button').click();
     await page.getByTestId('remove-instance').click();
     await page.getByTestId('stale-web').waitFor({ state: 'detached' });
+    await main.show('Services');
     await services.tab('Catalog');
     await page.getByTestId('service-web').waitFor({ state: 'detached' });
     await main.show('Topology');

@@ -40,7 +40,7 @@ more.describe('on rented servers', () => {
     page,
     main,
     plan,
-    services,
+    overview,
   }) => {
     // An address for documentation counts as public. Nothing is sent to it.
     await onRented('docker01', 'ip addr add 203.0.113.5/32 dev private0');
@@ -51,22 +51,17 @@ more.describe('on rented servers', () => {
       `docker run -d --init -p 6379:80 -l SERVICE_NAME=cache --name cache --entrypoint httpd ${CONSUL} -f -p 80`,
     );
     await main.healthy();
-    await main.show('Services');
-    await services.tab('Containers');
-    const reach = page.getByTestId('reach-cache');
+    const reach = (await overview.open('cache')).getByTestId('reach-cache');
     await reach.getByText('open to the internet').waitFor({ timeout: 60_000 });
-    await main.show('Overview');
+    await overview.showProblems();
     await page
       .getByText('cache is open on a public address of docker01')
       .first()
       .waitFor({ timeout: 120_000 });
-    await main.show('Services');
-    await services.tab('Containers');
     await reach.getByTestId('keep-private').click();
     await plan.heading.getByText('will reach cache (6379)').waitFor({ timeout: 120_000 });
     expect(await plan.apply()).toBe('done');
-    await main.show('Services');
-    await services.tab('Containers');
+    await overview.open('cache');
     await reach.getByText('private', { exact: true }).waitFor({ timeout: 60_000 });
     expect(await reach.getByTestId('keep-private').count()).toBe(0);
   });
@@ -75,7 +70,7 @@ more.describe('on rented servers', () => {
     page,
     main,
     plan,
-    services,
+    overview,
     inspector,
   }) => {
     const serve = (name: string, options: string, port = 80): string =>
@@ -104,31 +99,33 @@ more.describe('on rented servers', () => {
     onTestFinished(async () => {
       await onRented('docker01', 'docker rm -f dual; docker network rm lan');
     });
-    await main.show('Overview');
+    await overview.showProblems();
     await page
       .getByText('redis is open on a public address of docker01, at port 6379, 6380')
       .first()
       .waitFor({ timeout: 120_000 });
-    await main.show('Services');
-    await services.tab('Containers');
-    const port = (name: string) => page.getByTestId(new RegExp(`^reach-${name}$`));
+    const port = (name: string) => overview.panel.getByTestId(new RegExp(`^reach-${name}$`));
+    const shown = async (container: string, name: string) => {
+      await overview.open(container);
+      return [
+        await port(name).getAttribute('data-reach'),
+        await port(name).getByTestId('keep-private').count(),
+      ];
+    };
+    await overview.open('db');
     await port('5432/tcp').getByText('private, and open to 192.0.2.50').waitFor({ timeout: 60_000 });
-    const shown = async (name: string) => [
-      await port(name).getAttribute('data-reach'),
-      await port(name).getByTestId('keep-private').count(),
-    ];
-    for (const name of ['6379/tcp', '6380/udp', '6390/tcp'])
-      expect(await shown(name), name).toEqual(['internet', 1]);
-    expect(await shown('900./tcp')).toEqual(['internet', 0]);
+    expect(await shown('direct', '6390/tcp')).toEqual(['internet', 1]);
+    expect(await shown('ranged', '900./tcp')).toEqual(['internet', 0]);
     expect(await page.getByTestId('container-ranged').textContent()).toContain('publish a fixed port');
-    expect(await shown('7000/tcp')).toEqual(['network', 0]);
+    expect(await shown('dual', '7000/tcp')).toEqual(['network', 0]);
     expect(await page.getByTestId('container-dual').textContent()).toContain('its own address on lan');
+    for (const name of ['6379/tcp', '6380/udp'])
+      expect(await shown('redis', name), name).toEqual(['internet', 1]);
     await port('6379/tcp').getByTestId('keep-private').click();
     await plan.heading.getByText('will reach redis (6379)').waitFor({ timeout: 120_000 });
     expect(await plan.apply()).toBe('done');
-    await main.show('Services');
-    await services.tab('Containers');
+    await overview.open('redis');
     await port('6379/tcp').getByText('private', { exact: true }).waitFor({ timeout: 60_000 });
-    expect(await shown('5432/tcp')).toEqual(['addresses', 0]);
+    expect(await shown('db', '5432/tcp')).toEqual(['addresses', 0]);
   });
 });
