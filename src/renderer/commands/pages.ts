@@ -77,7 +77,7 @@ export function showLog(node?: string): void {
   open('logs');
 }
 
-/** Shows the log of a container below the current page. */
+/** Shows the log of a container in a drawer, on the current page. */
 export function showContainerLog(host: string, name: string): void {
   usePages.setState({ logContainer: { host, name } });
 }

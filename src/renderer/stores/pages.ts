@@ -41,7 +41,7 @@ interface PagesStore {
   readonly accessTab: 'applications' | 'keys';
   /** Nodes whose logs are merged; empty: all. */
   readonly logNodes: readonly string[];
-  /** The container whose log is shown below the page, until the user leaves the page. */
+  /** The container whose log is shown in a drawer, until the user leaves the page. */
   readonly logContainer: { readonly host: string; readonly name: string } | null;
 }
 

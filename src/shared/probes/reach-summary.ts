@@ -56,7 +56,7 @@ function actionsFor(port: HostPort, listed: readonly string[]): ReachAction[] {
   const isListed = overlapsPorts(String(port.port), listed);
   if (isBeyondRules) return isListed ? ['open-again'] : [];
   // The document and the host differ until the next apply, and an action may be wanted for either.
-  const isOpenOnHost = (port.openPorts?.length ?? 0) > 0;
+  const isOpenOnHost = port.openPorts?.includes(port.port) === true;
   const isPrivateOnHost = PRIVATE.includes(port.reach ?? 'unknown');
   const actions: ReachAction[] = ['allow-address'];
   if (isOpenOnHost || !isListed) actions.unshift('keep-private');

@@ -10,7 +10,7 @@ import { IconButton } from '../../ui/buttons.js';
 import { LogPane } from './LogPane.js';
 import styles from './logs.module.css';
 
-/** Shows the log of a container in a drawer below the page. */
+/** Shows the log of a container in a drawer at the bottom of the page. */
 export function ContainerLog() {
   const container = usePages((state) => state.logContainer);
   return container && <Drawer key={`${container.host}/${container.name}`} {...container} />;

@@ -82,15 +82,24 @@ export function ReachMenu({ name, ports, tabIndex }: ReachMenuProps) {
   );
 }
 
+/** By default a key outside closes a menu too, such as the Enter with which a table has just opened it. */
+const POINTER_EVENTS = ['mousedown', 'touchstart'];
+
 function Choices({ ports, onClose }: Pick<ReachMenuProps, 'ports'> & { onClose(): void }) {
   const say = useSay();
   const applyWaits = useApplyWaits();
   const listed = useDocument(validTopology)?.privatePorts ?? [];
   const notes = [...containerReachNotes(ports), ...hostReachNotes(ports)];
   return (
-    <Menu opened onClose={onClose} position="bottom-start" returnFocus={false}>
+    <Menu
+      opened
+      onClose={onClose}
+      position="bottom-start"
+      returnFocus={false}
+      clickOutsideEvents={POINTER_EVENTS}
+    >
       <Menu.Target>
-        <span className={styles.reachAnchor} />
+        <span className={styles.reachAnchor} aria-hidden aria-label={say(msg`Who can connect`)} />
       </Menu.Target>
       {/* The keys of the menu must not also move through the table around it. */}
       <Menu.Dropdown className={styles.reachChoices} onKeyDown={(event) => event.stopPropagation()}>
