@@ -17,8 +17,6 @@ const CONTAINERS = 500;
 const SERVICES = 250;
 const STEP_PX = 40;
 const SETTLE_MS = 700;
-/** Two runs of one table differ by about this much. */
-const TOLERANCE = 1.2;
 const TABLES = { Overview: '[data-testid="service-table"]', Services: '[data-testid="services-table"]' };
 
 const times = (length, make) => Array.from({ length }, (_, index) => make(index));
@@ -38,7 +36,7 @@ async function readings() {
       service: `web-${service}`,
       id: `web-${index}`,
       node,
-      address: '',
+      address: '192.0.2.1',
       port: 8000 + service,
       tags: [],
     };
@@ -52,10 +50,10 @@ async function readings() {
     service,
     serviceId: id,
   }));
-  const containerOf = ({ service, id, address, port }, index) => ({
+  const containerOf = ({ service, id, address, port }) => ({
     id,
     name: id,
-    image: `shop/${service}:1.${Number(index === 0)}.0`,
+    image: `shop/${service}:1.${Number(id === 'web-0')}.0`,
     state: 'running',
     refused: false,
     services: [
@@ -82,6 +80,10 @@ async function readings() {
 
 /** Runs in the main process. It answers in place of the hosts, which do not exist. */
 function standIn({ ipcMain }, prefix, { state, hosts }) {
+  // Their addresses may be real on somebody's network, so no other request may reach them.
+  process.getBuiltinModule('net').Socket.prototype.connect = function refuse() {
+    return this.destroy(new Error('The hosts are simulated.'));
+  };
   const answer = (channel, valueFor) => {
     ipcMain.removeHandler(prefix + channel);
     ipcMain.handle(prefix + channel, ({ sender }) => ({ ok: true, value: valueFor(sender) }));
@@ -135,7 +137,7 @@ export async function tablePart(folder, rounds) {
       }
   });
   const [table, catalog] = [median(runs.Overview), median(runs.Services)];
-  const verdict = atMost('frames of the table, against the catalog', table, catalog, TOLERANCE);
+  const verdict = atMost('frames of the table, against the catalog', table, catalog, 1);
   return row('table', 'Scrolling 500 containers on 50 hosts', [verdict], {
     result: `95% of the frames take at most ${table.toFixed(1)} ms in the Overview's table, and ${catalog.toFixed(1)} ms in the catalog`,
     method: `Both show ${SERVICES} services of simulated hosts, and scroll for ${FRAMES} frames in turn, on Electron ${version}.`,

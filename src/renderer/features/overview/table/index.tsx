@@ -14,6 +14,7 @@ import { refreshHostContainers } from '../../../stores/host-containers.js';
 import { useApplyWaits } from '../../../stores/problems.js';
 import { useServiceTable } from '../../../stores/service-table.js';
 import { useUi } from '../../../stores/ui.js';
+import { useVisit } from '../../../stores/visit.js';
 import { IconButton } from '../../../ui/buttons.js';
 import { SearchInput } from '../../../ui/SearchInput.js';
 import { Action, Card } from '../Card.js';
@@ -33,6 +34,7 @@ export function ServiceTable({
   const say = useSay();
   const managed = useCan('apply');
   const registers = useDocument(validTopology)?.registerContainers !== undefined;
+  const offersFirstService = useVisit(({ nextStepsHidden }) => !nextStepsHidden) && state.serviceCount === 0;
   const [query, setQuery] = useState('');
   const { columns, rows } = useTable(liveState);
   const found = useMemo(() => matching(rows, query, searchedText), [rows, query]);
@@ -81,7 +83,7 @@ export function ServiceTable({
         <p className={styles.none}>{say(msg`No container matches the search`)}</p>
       )}
       <ServiceNotes state={state} current />
-      {managed && state.serviceCount !== 0 && <DiscoveryOffer registers={registers} />}
+      {managed && !offersFirstService && <DiscoveryOffer registers={registers} />}
     </Card>
   );
 }

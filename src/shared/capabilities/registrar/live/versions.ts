@@ -2,7 +2,7 @@
 import { groupBy } from '../../../group-by.js';
 import type { ListedContainer } from './containers.js';
 
-export type Image = Pick<ListedContainer, 'image' | 'digests'>;
+type Image = Pick<ListedContainer, 'image' | 'digests'>;
 
 interface Reference {
   readonly repository: string;
@@ -56,7 +56,7 @@ function prefixFor(references: readonly Reference[]): (repository: string) => st
   };
 }
 
-export interface Versions {
+interface Versions {
   /** The shortest name of each image that tells it from the others, in the order of the images. */
   readonly labels: readonly string[];
   /** The number of versions that are known to differ. */
