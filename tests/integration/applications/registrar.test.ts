@@ -332,6 +332,13 @@ describe('the command line', () => {
     await vault.write(Object.fromEntries(store.kept));
   });
 
+  it('lists each container with its state and its image', async () => {
+    const { code, text } = await computer.unlocked('containers', computer.file, '--node', 'node2');
+    expect(text).toMatch(new RegExp(`shop\\S+ +No check +${CONSUL} +web → `));
+    expect(text).toMatch(new RegExp(`shop\\S+ +Stopped \\(code 143\\) +${CONSUL} `));
+    expect(code).toBe(0);
+  });
+
   it('names the containers that a lookup misses, and the keys that turn on DNS for containers', async () => {
     await Promise.all([
       run('docker02', 'ports', '-p 8085:80 -p 8086:81 -l SERVICE_NAME=multi'),

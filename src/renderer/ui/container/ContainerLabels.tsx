@@ -28,9 +28,9 @@ export function ContainerLabels({
 }) {
   const say = useSay();
   const [isOpen, setOpen] = useState(false);
-  const { name, state, services, refused, own } = container;
+  const { name, state, services, refused, own, crash } = container;
   const needsCheck = services.some(({ checkCount }) => checkCount === 0);
-  const needsName = services.length === 0 && state === 'running' && !refused && own !== true;
+  const needsName = services.length === 0 && state === 'running' && !refused && !crash && own !== true;
   if (!needsCheck && !needsName) return null;
   const labels = containerExample(serviceNameOf(name)).labels.filter(
     (label) => needsName || label.startsWith('SERVICE_CHECK_'),

@@ -156,6 +156,19 @@ describe('a card', () => {
     });
   });
 
+  it('has a crashed worker among its failures, after a crashed service, and a stopped one last', () => {
+    const read = [
+      container('a-job', { state: 'exited', exitCode: 0 }),
+      container('b-worker', { state: 'exited', crash: { cause: 'failed', exitCode: 1 } }),
+    ];
+    expect(lines(live(named('api'), [crashOf('web')]), read)).toEqual([
+      'web.service.consul, Crashed',
+      'b-worker, Crashed',
+      'api.service.consul:80, Passing',
+      'a-job, Stopped (code 0)',
+    ]);
+  });
+
   it('counts a container that keeps restarting once', () => {
     expect(lines(live(named('web'), [crashOf('web')]), [labeled('web', 'cluster')])).toEqual([
       'web.service.consul:80, Crashed',

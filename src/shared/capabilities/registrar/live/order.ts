@@ -2,7 +2,7 @@
 import type { HostContainers, ListedContainer } from './containers.js';
 import { isFailure, type Workload, workloadsIn } from './workloads.js';
 
-const RANK = { failed: 0, doubtful: 1, remarkable: 2, service: 3, plain: 4 };
+const RANK = { failed: 0, doubtful: 1, remarkable: 2, service: 3, plain: 4, stopped: 5 };
 
 /** Returns how urgent a container is; lower is more urgent. */
 export function rankOf(container: ListedContainer, workloads: readonly Workload[]): number {
@@ -12,6 +12,7 @@ export function rankOf(container: ListedContainer, workloads: readonly Workload[
     services.length > 0 && workloads.some(({ state }) => state !== 'passing' && state !== 'none');
   if (isInDoubt || remarks !== undefined) return RANK.doubtful;
   if (services.length > 0) return reason === undefined ? RANK.service : RANK.remarkable;
+  if (workloads.every(({ state }) => state === 'stopped')) return RANK.stopped;
   const isPublic = own !== true && ports.some(({ reach }) => reach === 'internet');
   return isPublic ? RANK.remarkable : RANK.plain;
 }

@@ -6,7 +6,6 @@ import { instanceHealth, withoutChecks } from '../../../live/service-health.js';
 import { isUnread } from '../../../live/status.js';
 import { oncePer } from '../../../memo.js';
 import type { PortReach } from '../../../probes/reach.js';
-import type { DraftService } from '../../../topology/index.js';
 import { type ContainerService, groupName, type ListedContainer } from './containers.js';
 import {
   type Crash,
@@ -73,7 +72,7 @@ export interface Sources {
   readonly datacenter: string;
   readonly node: string;
   /** The services that the document gives the node. */
-  readonly declared: readonly Pick<DraftService, 'id' | 'name'>[];
+  readonly declared: readonly { readonly id?: string | undefined; readonly name?: string | undefined }[];
   readonly listing?: SeenContainers | undefined;
   /** The catalog is not current; see {@link catalogState}. */
   readonly isOutdated?: boolean;

@@ -144,7 +144,10 @@ export const linesOf = ({ crash }: Row): number => (crash === undefined ? 1 : 2)
 export function listOf(workloads: readonly Workload[], context: ListContext): CardList {
   const all = [...groupBy(workloads, keyOf).values()]
     .map((replicas) => rowOf(replicas, context))
-    .sort((a, b) => rankOf(a) - rankOf(b) || byName.compare(a.name, b.name));
+    .sort(
+      (a, b) =>
+        rankOf(a) - rankOf(b) || Number(b.isService) - Number(a.isService) || byName.compare(a.name, b.name),
+    );
   let lines = 0;
   const rows = all.slice(0, MAX_ROWS).filter((row) => {
     lines += linesOf(row);
