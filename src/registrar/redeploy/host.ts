@@ -1,30 +1,21 @@
 /** What the stages of a redeploy work with. */
 import type { ContainerExit } from '../../shared/capabilities/registrar/labels/exits.js';
-import type { RegistrarSettings } from '../../shared/capabilities/registrar/labels/settings.js';
-import type { AgentApi } from '../agent.js';
-import type { Containers } from '../containers.js';
 import type { ContainerEvent, Engine } from '../engine.js';
 import type { Blockage } from './blockage.js';
 import type { Caller } from './caller.js';
 import type { Hold } from './hold.js';
-import type { Sightings } from './last-instance.js';
-import type { Reader } from './reader.js';
+import type { Reader, Sources } from './reader.js';
 import type { Request } from './request.js';
 
 /** What a redeploy needs of the registrar. */
-export interface Host {
+export interface Host extends Sources {
   /** In the order of their arrival. */
   readonly runs: Set<Run>;
-  readonly sightings: Sightings;
   /** The holds of the runs that have claims, which each pass honors. */
   readonly holds: Set<Hold>;
   /** Each is called with Docker's events, and the container's last exit. */
   readonly listeners: Set<(event: ContainerEvent, exit: ContainerExit | undefined) => void>;
   readonly engine: Pick<Engine, 'inspect'>;
-  settings(): RegistrarSettings;
-  agent(): AgentApi;
-  /** @throws if Docker does not answer, or is stopping */
-  containers(): Containers;
   /** Starts a pass. */
   wake(): void;
 }

@@ -1,11 +1,13 @@
 /** Reads the host and the catalog for a redeploy, and repeats that until it can decide. */
 import { registeredContainers } from '../../shared/capabilities/registrar/labels/ownership.js';
+import type { RegistrarSettings } from '../../shared/capabilities/registrar/labels/settings.js';
+import type { AgentApi } from '../agent.js';
 import { Alarm } from '../alarm.js';
-import type { ContainerView } from '../containers.js';
+import type { Containers, ContainerView } from '../containers.js';
 import { messageOf } from '../http.js';
 import { Mapper } from '../mapper.js';
-import type { Host } from './host.js';
 import { type Instance, instancesOf, isSameName } from './instances.js';
+import type { Sightings } from './last-instance.js';
 import type { Survey } from './survey.js';
 
 const POLL_MS = 200;
@@ -21,6 +23,15 @@ export class Failure extends Error {
   }
 }
 
+/** The parts of the registrar that a reader uses. */
+export interface Sources {
+  readonly sightings: Sightings;
+  settings(): RegistrarSettings;
+  agent(): AgentApi;
+  /** @throws if Docker does not answer, or is stopping */
+  containers(): Containers;
+}
+
 export interface Reading {
   readonly surveys: readonly Survey[];
   readonly view: ContainerView;
@@ -32,7 +43,7 @@ export class Reader {
   #mapper: Mapper | undefined;
 
   constructor(
-    private readonly host: Host,
+    private readonly host: Sources,
     private readonly services: readonly string[],
   ) {}
 
