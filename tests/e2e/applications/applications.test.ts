@@ -241,6 +241,26 @@ it.runIf(more.MORE)('reports another crash, and refuses a container that was rep
   await onHost('docker rm -f job other');
 });
 
+it.runIf(more.MORE)(
+  'counts a crashed worker in the top bar, and asks before it starts it',
+  async ({ page, main, canvas }) => {
+    await main.show('Access');
+    await onHost(`${RUN} --name worker ${CONSUL} 600`);
+    await kill('worker');
+    await main.health.filter({ hasText: '1 container failed' }).waitFor();
+    await main.show('Topology');
+    await canvas.row('node1', 'worker').getByTestId('crash-start').click();
+    await startStep(page, 'asking').getByText('such as a migration').waitFor();
+    expect(await stateOf('worker')).toMatch(/^exited/);
+    await page.getByTestId('start-anyway').click();
+    await startStep(page, 'answers').getByText('worker is running').waitFor();
+    await page.getByTestId('close-start').click();
+    await canvas.row('node1', 'worker').getByText('Running', { exact: true }).waitFor();
+    await main.health.filter({ hasText: /Healthy/ }).waitFor();
+    await onHost('docker rm -f worker');
+  },
+);
+
 it('marks the card of a failed registrar within 15 seconds, and lists the events', async ({
   page,
   main,
