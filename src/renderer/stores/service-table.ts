@@ -1,13 +1,8 @@
 /** What the user has chosen in the Overview's table of services. */
 import { create } from 'zustand';
+import type { Choice } from '../../shared/capabilities/registrar/live/table-choice.js';
 import { useDocument } from './document.js';
 import { useUi } from './ui.js';
-
-/** Without a row: the column's hosts. Without a column: the whole row. */
-export interface Choice {
-  readonly row?: string | undefined;
-  readonly column?: string | undefined;
-}
 
 interface ServiceTableStore {
   /** A cluster without registrars shows the table only on request. */

@@ -5,6 +5,12 @@ import type {
   ListedContainer,
 } from '../../../src/shared/capabilities/registrar/live/containers.js';
 import {
+  type Cursor,
+  chosenIn,
+  detailsOf,
+  moved,
+} from '../../../src/shared/capabilities/registrar/live/table-choice.js';
+import {
   columnsOf,
   type LastSeen,
   type ReadHost,
@@ -12,6 +18,12 @@ import {
   troubleOf,
 } from '../../../src/shared/capabilities/registrar/live/table-columns.js';
 import { rowsOf, searchedText } from '../../../src/shared/capabilities/registrar/live/table-rows.js';
+import {
+  cellText,
+  columnNote,
+  nameEnding,
+  tableSummary,
+} from '../../../src/shared/capabilities/registrar/live/table-text.js';
 import { versionsOf } from '../../../src/shared/capabilities/registrar/live/versions.js';
 import type { Workload, WorkloadState } from '../../../src/shared/capabilities/registrar/live/workloads.js';
 import type { LiveState } from '../../../src/shared/live/index.js';
@@ -230,5 +242,74 @@ describe('columns', () => {
     const all = [host(1, []), lost(2), host(3, [], { registrar: 'stopped' }), host(4, [], { stale })];
     const troubles = tableOf(all).columns.map(({ places }) => english(troubleOf(places[0]) ?? ''));
     expect(troubles).toEqual(['', 'Unreadable', 'Registrar stopped', '1 stale instance']);
+  });
+});
+
+describe('texts', () => {
+  it.each([
+    [[service('web')], 'Passing', true, '1', ''],
+    [[service('web'), service('web')], 'Passing', true, '1', '×2'],
+    [[service('web'), service('web', 'stopped')], 'Passing', true, '1', '1/2'],
+    [[service('web'), service('web', 'crashed')], 'Crashed', false, '1', '1/2'],
+    [[service('web'), service('web'), service('web', 'passing', 'web:2')], 'Passing', true, '1 ×2, 2 ×1', ''],
+    [[{ name: 'rds', isService: true, state: 'passing' as const }], 'Passing', false, '', ''],
+  ])('of a cell have its state, tags and replicas: %#', (replicas, words, isQuiet, tags, count) => {
+    const [text] = tableOf([host(1, replicas)]).rows[0]?.cells.map((cell) => cellText(cell, false)) ?? [];
+    expect({ ...text, words: english(text?.words ?? '') }).toMatchObject({ words, isQuiet, tags, count });
+  });
+
+  it('have the domain of a service, and the only port of another container', () => {
+    const redis = { ...worker('redis'), reaches: [{ port: 6379, reach: 'network' as const }] };
+    expect(tableOf([host(1, [service('web'), redis])]).rows.map(nameEnding)).toEqual([
+      { domain: '.service.consul', port: '' },
+      { domain: '', port: ':6379' },
+    ]);
+  });
+
+  it('say that a host was not read, also among many', () => {
+    const { columns } = tableOf([lost(1), ...Array.from({ length: 8 }, (_, index) => host(index + 2, []))]);
+    expect(columns.map((column) => english(columnNote(column, false).note))).toEqual([
+      '1 host needs attention',
+    ]);
+    expect(english(tableSummary(columns))).toBe('0 containers on the hosts that were read');
+  });
+});
+
+describe('choices', () => {
+  const table = tableOf([host(1, [service('api'), service('web')]), host(2, [service('web')])]);
+  const after = (...keys: string[]) =>
+    keys.reduce<Cursor | undefined>((cursor, key) => cursor && moved(cursor, table, key, false), { x: 0 });
+
+  it('move by keys, and stop at the edges', () => {
+    expect(after('ArrowLeft', 'ArrowUp')).toEqual({ x: 0, row: undefined });
+    expect(after('ArrowDown', 'ArrowRight')).toEqual({ x: 1, row: 'service/api' });
+    expect(after('PageDown', 'ArrowDown', 'End', 'ArrowRight')).toEqual({ x: 3, row: 'service/web' });
+    expect(after('Tab')).toBeUndefined();
+  });
+
+  it('stand for a cell, a row or a host, or for nothing if that is gone', () => {
+    const row = 'service/web';
+    const choices = [{ row, column: 'host2' }, { row }, { column: 'host2' }, { row: 'service/gone' }];
+    const chosen = choices.map((choice) => chosenIn(table, choice));
+    expect(chosen.map(({ replicas }) => replicas.length)).toEqual([1, 2, 0, 0]);
+    expect(chosen.map(({ hosts }) => hosts?.key)).toEqual([undefined, undefined, 'host2', undefined]);
+  });
+
+  it('show that projects on different hosts share a name', () => {
+    const hosts = ['staging', 'shop'].map((project, index) => {
+      const web = service('web');
+      const services = [
+        { id: 'web', name: 'web', address: '', port: 80, tags: [], status: 'passing' as const },
+      ];
+      const containers = web.listed ? [{ ...web.listed, project, services }] : [];
+      return host(index + 1, [web], { containers });
+    });
+    const { columns, rows } = tableOf(hosts);
+    const remarks = rows[0]?.replicas.flatMap(
+      (replica) => detailsOf(replica, columns, CALM).container?.remarks ?? [],
+    );
+    expect(remarks?.map((remark) => english(remark))).toEqual(
+      Array(2).fill(expect.stringContaining('share the service name web')),
+    );
   });
 });

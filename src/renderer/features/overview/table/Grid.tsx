@@ -1,20 +1,25 @@
 import { defaultRangeExtractor, useVirtualizer } from '@tanstack/react-virtual';
 import { type KeyboardEvent, memo, type SyntheticEvent, useEffect, useRef, useState } from 'react';
+import {
+  type Choice,
+  type Cursor,
+  HEAD,
+  LEADING_COLUMNS,
+  moved,
+  positionOf,
+  type Table,
+} from '../../../../shared/capabilities/registrar/live/table-choice.js';
 import type { TableColumn } from '../../../../shared/capabilities/registrar/live/table-columns.js';
 import type { TableRow } from '../../../../shared/capabilities/registrar/live/table-rows.js';
 import { msg } from '../../../../shared/text/index.js';
 import { useSay } from '../../../i18n/index.js';
-import { type Choice, useServiceTable } from '../../../stores/service-table.js';
+import { useServiceTable } from '../../../stores/service-table.js';
 import { ReachMenu } from '../../../ui/container/Reach.js';
-import { CellText, ColumnTitle, RowTitle } from './Cells.js';
+import { Cell, ColumnTitle, RowTitle } from './Cells.js';
 import styles from './table.module.css';
 
 const ROW_HEIGHT = 28;
 const HEAD_HEIGHT = 42;
-const PAGE_ROWS = 10;
-/** The name, and who can connect. */
-const LEADING_COLUMNS = 2;
-const HEAD = -1;
 /** More columns than this need the whole width of the page. */
 const NARROW_COLUMNS = 4;
 
@@ -28,24 +33,12 @@ const opening = (own: Choice, chosen: Choice | null) => ({
 const stop = (x: number, cursor: number | undefined) => ({ 'data-x': x, tabIndex: x === cursor ? 0 : -1 });
 
 /** Renders only the rows in view. It is one tab stop: the arrow keys move among its cells, and Enter or Space chooses one. */
-export function Grid({
-  columns,
-  rows,
-}: {
-  readonly columns: readonly TableColumn[];
-  readonly rows: readonly TableRow[];
-}) {
+export function Grid({ columns, rows }: Table) {
   const say = useSay();
   const table = useRef<HTMLTableElement>(null);
   const { choice, wantsFocus } = useServiceTable();
-  // The cursor follows its row when a failure changes the order. Without a row, it is in the head.
-  const [cursor, setCursor] = useState<{ readonly row?: string | undefined; readonly x: number }>({
-    row: choice?.row,
-    x: 0,
-  });
-  const lastX = columns.length + LEADING_COLUMNS - 1;
-  const x = Math.min(cursor.x, lastX);
-  const y = rows.findIndex(({ key }) => key === cursor.row);
+  const [cursor, setCursor] = useState<Cursor>({ row: choice?.row, x: 0 });
+  const { x, y } = positionOf(cursor, { columns, rows });
   const virtual = useVirtualizer({
     count: rows.length,
     getScrollElement: () => table.current,
@@ -75,24 +68,11 @@ export function Grid({
     // React also passes on the keys of a menu that a cell has opened.
     const isOwnKey = target instanceof HTMLElement && currentTarget.contains(target);
     if (!isOwnKey || altKey) return;
-    const toCorner = ctrlKey || metaKey;
-    const moves: Readonly<Record<string, readonly [x: number, y: number]>> = {
-      ArrowLeft: [x - 1, y],
-      ArrowRight: [x + 1, y],
-      ArrowUp: [x, y - 1],
-      ArrowDown: [x, y + 1],
-      PageUp: [x, y - PAGE_ROWS],
-      PageDown: [x, y + PAGE_ROWS],
-      Home: [0, toCorner ? HEAD : y],
-      End: [lastX, toCorner ? rows.length - 1 : y],
-    };
-    const move = moves[key];
-    const isChoosing = (key === 'Enter' || key === ' ') && !toCorner;
-    if (move !== undefined) {
-      setCursor({
-        row: rows[Math.min(move[1], rows.length - 1)]?.key,
-        x: Math.max(0, Math.min(move[0], lastX)),
-      });
+    const hasModifier = ctrlKey || metaKey;
+    const next = moved(cursor, { columns, rows }, key, hasModifier);
+    const isChoosing = (key === 'Enter' || key === ' ') && !hasModifier;
+    if (next !== undefined) {
+      setCursor(next);
       useServiceTable.setState({ wantsFocus: true });
     } else if (isChoosing) (target.querySelector<HTMLElement>(':scope > span > button') ?? target).click();
     else if (key === 'Escape') useServiceTable.setState({ choice: null });
@@ -132,7 +112,6 @@ export function Grid({
               scope="col"
               {...stop(LEADING_COLUMNS + index, headCursor)}
               {...opening({ column: column.key }, choice)}
-              data-unread={column.places.some(({ reading }) => reading === 'failed')}
               data-testid={`cell-${column.key}`}
             >
               <ColumnTitle column={column} />
@@ -170,6 +149,7 @@ const Row = memo(function Row({ row, index, columns, cursor, choice }: RowProps)
       aria-rowindex={index + 2}
       style={{ top: index * ROW_HEIGHT }}
       data-row={row.key}
+      data-mixed={row.versionCount > 1}
       data-down={row.isDown}
       data-testid={`service-row-${row.name}`}
     >
@@ -190,7 +170,7 @@ const Row = memo(function Row({ row, index, columns, cursor, choice }: RowProps)
             data-state={worst?.state}
             data-testid={`cell-${column?.key}`}
           >
-            <CellText cell={cell} isMixed={row.versionCount > 1} isCount={column?.kind !== 'host'} />
+            <Cell cell={cell} isCount={column?.kind !== 'host'} />
           </td>
         );
       })}

@@ -1,9 +1,6 @@
 import { gatewayNotes } from '../../../../shared/capabilities/registrar/live/ports.js';
-import {
-  type Place,
-  REGISTRAR_TEXT,
-  troubleOf,
-} from '../../../../shared/capabilities/registrar/live/table-columns.js';
+import { troubledFirst } from '../../../../shared/capabilities/registrar/live/table-choice.js';
+import { type Place, REGISTRAR_TEXT } from '../../../../shared/capabilities/registrar/live/table-columns.js';
 import { msg } from '../../../../shared/text/index.js';
 import { runCommand } from '../../../commands/commands.js';
 import { useSay } from '../../../i18n/index.js';
@@ -19,9 +16,8 @@ const HOSTS_AT_ONCE = 10;
 
 /** Shows the registrar, the problems and Raftyard's own containers of each host. Hosts that need attention come first. */
 export function HostDetails({ places }: { readonly places: readonly Place[] }) {
-  const isCalm = (place: Place): number => Number(troubleOf(place) === undefined);
   return (
-    <Paged items={[...places].sort((a, b) => isCalm(a) - isCalm(b))} step={HOSTS_AT_ONCE}>
+    <Paged items={troubledFirst(places)} step={HOSTS_AT_ONCE}>
       {(place) => (
         <Host key={`${place.datacenter}/${place.node}`} place={place} isNamed={places.length > 1} />
       )}

@@ -1,11 +1,12 @@
 import { X } from 'lucide-react';
 import { useEffect, useId, useRef } from 'react';
+import { type Choice, chosenIn } from '../../../../shared/capabilities/registrar/live/table-choice.js';
+import { columnName } from '../../../../shared/capabilities/registrar/live/table-text.js';
 import type { LiveState } from '../../../../shared/live/index.js';
 import { msg } from '../../../../shared/text/index.js';
 import { useSay } from '../../../i18n/index.js';
-import { type Choice, useServiceTable } from '../../../stores/service-table.js';
+import { useServiceTable } from '../../../stores/service-table.js';
 import { IconButton } from '../../../ui/buttons.js';
-import { columnName } from './Cells.js';
 import { HostDetails } from './HostDetails.js';
 import styles from './panel.module.css';
 import { RowDetails } from './RowDetails.js';
@@ -24,11 +25,8 @@ export function TablePanel({
   const say = useSay();
   const id = useId();
   const heading = useRef<HTMLHeadingElement>(null);
-  const { columns, rows } = useTable(liveState);
-  const row = rows.find(({ key }) => key === choice.row);
-  const column = columns.find(({ key }) => key === choice.column);
-  const replicas = (column ? row?.cells[columns.indexOf(column)] : row)?.replicas ?? [];
-  const hosts = choice.row === undefined ? column : undefined;
+  const table = useTable(liveState);
+  const { row, replicas, hosts } = chosenIn(table, choice);
   const title = hosts ? columnName(hosts) : (row?.name ?? msg`Gone`);
   useEffect(() => heading.current?.focus(), [choice]);
   return (
@@ -51,7 +49,7 @@ export function TablePanel({
         </IconButton>
       </header>
       {hosts && <HostDetails key={hosts.key} places={hosts.places} />}
-      {row && <RowDetails key={`${row.key} ${choice.column}`} {...{ row, replicas, columns, liveState }} />}
+      {row && <RowDetails key={`${row.key} ${choice.column}`} {...{ row, replicas, table, liveState }} />}
       {!hosts && replicas.length === 0 && <p className="muted">{say(msg`It no longer runs here.`)}</p>}
     </aside>
   );

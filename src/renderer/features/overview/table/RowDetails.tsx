@@ -1,12 +1,9 @@
 import { useDocumentVisibility } from '@mantine/hooks';
 import { useState } from 'react';
-import type { ListedContainer } from '../../../../shared/capabilities/registrar/live/containers.js';
-import { withProjectRemarks } from '../../../../shared/capabilities/registrar/live/projects.js';
 import { stateText } from '../../../../shared/capabilities/registrar/live/state-text.js';
-import type { Place, TableColumn } from '../../../../shared/capabilities/registrar/live/table-columns.js';
+import { detailsOf, type Table } from '../../../../shared/capabilities/registrar/live/table-choice.js';
 import type { Replica, TableRow } from '../../../../shared/capabilities/registrar/live/table-rows.js';
 import type { LiveState } from '../../../../shared/live/index.js';
-import { oncePer } from '../../../../shared/memo.js';
 import { msg } from '../../../../shared/text/index.js';
 import { endpoint } from '../../../../shared/values/index.js';
 import { openService } from '../../../commands/pages.js';
@@ -34,36 +31,24 @@ interface RowDetailsProps {
   readonly row: TableRow;
   /** Those of the chosen cell. */
   readonly replicas: readonly Replica[];
-  readonly columns: readonly TableColumn[];
+  readonly table: Table;
   readonly liveState: LiveState;
 }
 
-/** Only all hosts together show that two Compose projects share a name. */
-const remarkedIn = oncePer((columns: readonly TableColumn[]) =>
-  withProjectRemarks(columns.flatMap(({ places }) => places.flatMap(({ listing }) => listing ?? []))),
-);
-
 /** Lets the user choose a replica, the worst at first, and shows all that is known about it. */
-export function RowDetails({ row, replicas, columns, liveState }: RowDetailsProps) {
+export function RowDetails({ row, replicas, table, liveState }: RowDetailsProps) {
   const say = useSay();
   const isVisible = useDocumentVisibility() === 'visible';
   const isInView = useIsShown() && isVisible;
   const [chosenKey, setChosenKey] = useState(replicas[0]?.key);
   const replica = replicas.find(({ key }) => key === chosenKey) ?? replicas[0];
   if (replica === undefined) return null;
-  const { place, crash, state, instance } = replica;
+  const { place, crash, state } = replica;
   const { host, node, datacenter } = place;
-  const listing = remarkedIn(columns).find((remarked) => remarked.host === host);
-  const remarks = listing?.containers.find(({ id }) => id === replica.listed?.id)?.remarks;
-  // The host's listing may have a crash that the live state has overtaken.
-  const container = replica.listed && { ...replica.listed, ...(remarks && { remarks }) };
-  const name = replica.container ?? instance ?? row.name;
-  const workloads = place.workloads.filter((workload) => workload.container === name);
-  const stale = listing?.stale.find(({ id }) => id === instance);
-  const service = container?.services.find(({ id }) => id === instance);
-  const hasOwnAddress = container !== undefined && container.services.length > 0;
-  const isInCatalog = liveState.services.some(
-    (service) => service.name === row.name && service.datacenter === datacenter,
+  const { name, container, workloads, service, stale, isInCatalog } = detailsOf(
+    replica,
+    table.columns,
+    liveState,
   );
   return (
     <>
@@ -101,9 +86,9 @@ export function RowDetails({ row, replicas, columns, liveState }: RowDetailsProp
         {place.reading === 'failed' && (
           <p className="muted">{say(msg`The containers on this host cannot be read.`)}</p>
         )}
-        {!hasOwnAddress && !crash && row.address && <Address {...row.address} />}
+        {!service && !crash && row.address && <Address {...row.address} />}
         {container && <ContainerDetails {...{ container, host, node, datacenter, liveState, workloads }} />}
-        {container?.state === 'running' && isInView && <Resolving place={place} container={container} />}
+        {container?.state === 'running' && isInView && <Resolving node={node} id={container.id} />}
         {stale && <Stale node={node} instance={stale} />}
         {container && isInView && (
           <LogTail key={`${container.id} ${container.state}`} host={host} name={name} />
@@ -114,7 +99,7 @@ export function RowDetails({ row, replicas, columns, liveState }: RowDetailsProp
           ) : (
             container && <LogsButton host={host} name={name} />
           )}
-          {replica.isService && isInCatalog && (
+          {isInCatalog && (
             <ActionButton
               label={msg`Show in the catalog`}
               size="compact-xs"
@@ -130,22 +115,17 @@ export function RowDetails({ row, replicas, columns, liveState }: RowDetailsProp
 const RESOLVES = { yes: msg`Yes`, no: msg`No`, unknown: msg`Unknown` };
 
 /** Says whether a container can find services by name. The table's poll leaves that out, because it takes longer. */
-function Resolving({
-  place: { node },
-  container,
-}: {
-  readonly place: Place;
-  readonly container: ListedContainer;
-}) {
+function Resolving({ node, id }: { readonly node: string; readonly id: string }) {
   const say = useSay();
   const text = useDocument(validText);
   const { data, error } = useRead(
-    ['containers', text, node, container.id],
+    ['containers', text, node, id],
     (task) => call('containers:list', { task, text, node }),
     { pollMs: RESOLVING_MS },
   );
   const isReading = data === undefined && error === null;
-  const read = error === null ? data?.hosts[0]?.containers.find(({ id }) => id === container.id) : undefined;
+  const read =
+    error === null ? data?.hosts[0]?.containers.find((container) => container.id === id) : undefined;
   const { state = 'unknown', hint } = read?.resolves ?? {};
   return (
     <div data-testid="resolves" data-state={isReading ? undefined : state}>

@@ -1,9 +1,10 @@
 import { RefreshCw } from 'lucide-react';
 import { useMemo, useState } from 'react';
 import { searchedText } from '../../../../shared/capabilities/registrar/live/table-rows.js';
+import { tableSummary } from '../../../../shared/capabilities/registrar/live/table-text.js';
 import type { LiveState } from '../../../../shared/live/index.js';
 import type { Outline } from '../../../../shared/live/outline.js';
-import { msg, plural } from '../../../../shared/text/index.js';
+import { msg } from '../../../../shared/text/index.js';
 import { lacksDiscovery, SET_UP_DISCOVERY, setUpDiscovery } from '../../../commands/discovery.js';
 import { addService } from '../../../commands/pages.js';
 import { useSay } from '../../../i18n/index.js';
@@ -38,18 +39,10 @@ export function ServiceTable({
   const [query, setQuery] = useState('');
   const { columns, rows } = useTable(liveState);
   const found = useMemo(() => matching(rows, query, searchedText), [rows, query]);
-  const places = columns.flatMap((column) => column.places);
-  const containers = places
-    .flatMap(({ listing }) => listing?.containers ?? [])
-    .filter(({ own }) => !own).length;
-  const isReading = places.some(({ reading }) => reading === 'pending');
-  const isPartial = places.some(({ reading }) => reading === 'failed');
-  const counted = plural(containers, msg`1 container`, msg`${containers} containers`);
-  const summary = isPartial ? msg`${counted} on the hosts that were read` : counted;
   return (
     <Card
       title={say(msg`Services`)}
-      note={say(isReading ? msg`Reading the containers…` : summary)}
+      note={say(tableSummary(columns))}
       testId="overview-services"
       actions={
         <>
