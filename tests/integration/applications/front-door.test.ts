@@ -26,7 +26,7 @@ const server = (
   version: string,
 ): string => `const isReady = () => ${version !== 'broken'} && process.uptime() > 1;
 const server = require('http').createServer(async (request, response) => {
-  const body = await require('stream/consumers').text(request);
+  const body = await require('stream/consumers').text(request).catch(() => 'aborted');
   setTimeout(() => response.writeHead(isReady() ? 200 : 503).end(('${version} ' + body).trim()), 100);
 }).listen(8000);
 process.on('SIGTERM', () => server.close());`;
