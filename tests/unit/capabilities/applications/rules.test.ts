@@ -10,6 +10,7 @@ import { mayRegister } from '../../../../src/shared/capabilities/applications/de
 import {
   presetApplication,
   renamedServices,
+  snippetsOf,
 } from '../../../../src/shared/capabilities/applications/desired/presets.js';
 import { english } from '../../../../src/shared/text/index.js';
 import { formatRule, parseRules } from '../../../../src/shared/topology/acl-rules.js';
@@ -79,6 +80,12 @@ describe('presets', () => {
   ] as const)('grant %s what its tested recipe does', (preset, title) => {
     const [recipe] = applicationsFrom(parse(guideExample(`shop.raftyard, for ${title}`))) ?? [];
     expect({ ...recipe, hosts: [] }).toEqual(presetApplication(preset, preset));
+  });
+
+  it('start Traefik as its tested recipe does', () => {
+    const commandIn = (text = '') => parse(text).services.traefik.command;
+    const [snippet] = snippetsOf('traefik', topologyOf(), 'traefik');
+    expect(commandIn(snippet?.text)).toEqual(commandIn(guideExample('traefik/compose.yaml')));
   });
 });
 
