@@ -1,14 +1,14 @@
 #!/usr/bin/env node
 /**
- * npm run bench [-- --rounds N] [--only PART] [--sizes N,N] [--consul FILE] [--registrator FILE] [--keep]: runs the PARTS below,
- * each figure beside its comparison, on a practice range of its own.
+ * npm run bench [-- --rounds N] [--only PART] [--sizes N,N] [--consul FILE] [--registrator FILE] [--caddy FILE] [--traefik FILE]
+ * [--haproxy FILE] [--keep]: runs the PARTS below, each figure beside its comparison, on a practice range of its own.
  * Five rounds or more write the results to docs, unless --sizes replaces the numbers of hosts of `planning` or `fleet`.
  * Targets, ratios and breakdowns are printed to the terminal only. Exit code 1 when one is missed.
  */
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { heading, main, root, Stop } from '../../scripts/lib/run.mjs';
 import { setUp, systemPackages } from '../../scripts/lib/setup.mjs';
@@ -27,6 +27,21 @@ import { startPart } from './lib/starts.mjs';
 /** Can be overridden so that two runs share a computer. */
 const RANGE = process.env.RAFTYARD_BENCH_RANGE ?? 'bench';
 const MINIMUM = 5;
+const PROXIES = ['caddy', 'traefik', 'haproxy'];
+
+/** Returns the file of each proxy, from its option or else from PATH. */
+function proxyPrograms(values) {
+  const isFile = (path) => statSync(path, { throwIfNoEntry: false })?.isFile();
+  const inPath = (name) => (process.env.PATH ?? '').split(delimiter).map((folder) => join(folder, name));
+  const candidates = (name) => (values[name] === undefined ? inPath(name) : [values[name]]);
+  const files = Object.fromEntries(PROXIES.map((name) => [name, candidates(name).find(isFile)]));
+  const missing = PROXIES.filter((name) => files[name] === undefined);
+  const wanted = missing.map((name) => `${name} in PATH or --${name} FILE`);
+  // Moving the leadership needs it.
+  if (values.consul.length === 0) wanted.push('--consul FILE of version 1.15 or later');
+  if (wanted.length > 0) throw new Stop(`The part proxies needs ${wanted.join(', and ')}.`);
+  return files;
+}
 
 function options() {
   try {
@@ -37,6 +52,9 @@ function options() {
         only: { type: 'string' },
         sizes: { type: 'string' },
         registrator: { type: 'string' },
+        caddy: { type: 'string' },
+        traefik: { type: 'string' },
+        haproxy: { type: 'string' },
         consul: { type: 'string', multiple: true, default: [] },
       },
     });
@@ -57,10 +75,11 @@ function options() {
       throw new Error('--sizes needs --only planning or --only fleet');
     if (sizes?.some((size) => !Number.isInteger(size) || size < 4))
       throw new Error('--sizes are whole numbers from 4');
+    if (only === 'proxies') proxyPrograms(values);
     return { ...values, only, sizes, rounds: Number(values.rounds), keep: values.keep === true };
   } catch (error) {
     throw new Stop(
-      `${error.message}\nUsage: npm run bench [-- --rounds N] [--only PART] [--sizes N,N] [--consul FILE] [--registrator FILE] [--keep]`,
+      `${error.message}\nUsage: npm run bench [-- --rounds N] [--only PART] [--sizes N,N] [--consul FILE] [--registrator FILE] [--caddy FILE] [--traefik FILE] [--haproxy FILE] [--keep]`,
     );
   }
 }
@@ -182,11 +201,18 @@ const PARTS = {
     registrarPart(await hostsOf(2), rounds, rangeTopology, registrator),
   'first-check': async (hostsOf, _folder, rounds, rangeTopology, { registrator }) =>
     firstCheckPart(await hostsOf(2), rounds, rangeTopology, registrator),
+  // It comes last, so that a missing program does not keep the other parts from running.
+  async proxies(hostsOf, _folder, rounds, _rangeTopology, given) {
+    const programs = proxyPrograms(given);
+    const hosts = await hostsOf(3);
+    return (await import('./lib/redeploy.mjs')).proxiesPart(hosts, givenImage(hosts), rounds, programs);
+  },
 };
 
 await main(async () => {
   process.env.RAFTYARD_RANGE_STRICT = '1';
-  const { rounds, keep, only, consul, registrator, sizes } = options();
+  const given = options();
+  const { rounds, keep, only, consul, sizes } = given;
   heading('Set-up');
   await setUp();
   await systemPackages({ ssh: 'openssh-client', 'ansible-playbook': 'ansible-core' }, 'The bench');
@@ -213,7 +239,7 @@ await main(async () => {
       // Each part has its own cluster, so that this computer's records of the previous one do not apply.
       const id = randomUUID();
       const topology = (name, settings) => rangeTopology(name, { id, ...settings });
-      const result = await part(hostsOf, folder, rounds, topology, { registrator, sizes });
+      const result = await part(hostsOf, folder, rounds, topology, given);
       const { verdicts, text, file } = result;
       console.log(`\n${text}\nThe cores were ${idle}% idle before the run.`);
       for (const { what, ratio, target, met } of verdicts)

@@ -51,7 +51,7 @@ export const powerLoss = (machines: readonly Machine[]) => ({
 });
 
 /** Each side drops what it receives, so that no sender gets an error. */
-function partition({ machines }: Stage, alone: Machine) {
+export function partition({ machines }: Pick<Stage, 'machines'>, alone: Machine) {
   const others = machines.filter((machine) => machine !== alone);
   const rules = (flag: string, senders: readonly Machine[]): string =>
     `iptables -w -t mangle ${flag} PREROUTING -s ${senders.map(({ address }) => address).join()} -j DROP`;

@@ -6,7 +6,7 @@ import { root, Stop } from '../../../scripts/lib/run.mjs';
 import { output } from './hosts.mjs';
 import { fill } from './keys.mjs';
 import { withServer } from './local-server.mjs';
-import { atMost, section } from './report.mjs';
+import { atMost, row } from './report.mjs';
 import { compare } from './turns.mjs';
 
 const KEYS = 60_000;
@@ -60,13 +60,9 @@ export const addressCommandsPart = (hosts, image, rounds) =>
       atMost('`snapshot save` ÷ Consul’s', ...save, 1.5),
       atMost('`status` ÷ Consul’s three commands', ...status, 1.5),
     ];
-    const body = `Raftyard and Consul's own CLI take ${rounds} turns against one local Consul ${version} server without ACLs. The times include each program's startup.
-The snapshot has ${Math.round(statSync(path('consul.snap')).size / 1000)} kB, and each service has one check. In place of \`status\`, Consul runs \`members\`, \`operator raft list-peers\` and
-\`watch -type=checks\`, one after another.
-
-| Median, ms | Raftyard | Consul |
-|---|---|---|
-| \`snapshot save\`, ${KEYS.toLocaleString('en')} keys | ${save.map(Math.round).join(' | ')} |
-| \`status\`, ${SERVICES.toLocaleString('en')} services | ${status.map(Math.round).join(' | ')} |`;
-    return section('address-commands --consul FILE', 'Commands by address', verdicts, body);
+    const medians = (times) => times.map(Math.round).join(' / ');
+    return row('address-commands --consul FILE', 'Commands by address', verdicts, {
+      result: `Raftyard / Consul's own CLI: \`snapshot save\` of ${KEYS.toLocaleString('en')} keys ${medians(save)} ms; \`status\` of ${SERVICES.toLocaleString('en')} services ${medians(status)} ms`,
+      method: `They take ${rounds} turns against one local Consul ${version} server without ACLs. The times include each program's startup. The snapshot has ${Math.round(statSync(path('consul.snap')).size / 1000)} kB, and each service has one check. In place of \`status\`, Consul runs \`members\`, \`operator raft list-peers\` and \`watch -type=checks\`, one after another.`,
+    });
   });

@@ -22,8 +22,8 @@ async function measure(work) {
   return { wall: performance.now() - began, busy: busyMs() - busy };
 }
 
-/** Writes and plans the default cluster, less these keys. Returns a function that applies it, and the path of its journal. */
-export async function initCluster(hosts, image, withoutKeys = []) {
+/** Writes and plans the default cluster, less some keys and with others. Returns functions that apply it and make a token, and its journal's path. */
+export async function initCluster(hosts, image, withoutKeys = [], furtherKeys = {}) {
   const home = mkdtempSync(join(hosts.folder, 'home-'));
   const env = { ...process.env, RAFTYARD_HOME: home };
   const document = join(home, 'shop.raftyard');
@@ -45,12 +45,13 @@ export async function initCluster(hosts, image, withoutKeys = []) {
     ),
   );
   for (const key of withoutKeys) delete written[key];
-  writeFileSync(document, stringify(written));
+  writeFileSync(document, stringify({ ...written, ...furtherKeys }));
   const vault = ['--vault', join(home, 'vault.json'), '--vault-passphrase-file', passphrase];
   // The first plan loads the images of the registrar and the resolver on practice hosts.
   await run('plan', document, ...vault);
   return {
     apply: () => run('apply', document, '--yes', ...vault),
+    token: async () => (await run('token', document, '--yes', ...vault)).trim(),
     journal: join(home, 'journal', `${written.id}.jsonl`),
   };
 }
@@ -125,7 +126,7 @@ export async function firstDeploymentPart(hosts, image, rounds) {
   const rows = methods.map(
     ({ title, wall, busy }) => `| ${title} | ${withRange(wall)} | ${s(median(busy) / cpus().length)} |`,
   );
-  const body = `The default cluster is what \`init --service-discovery\` writes. The plain one has no security, service discovery, private ports or snapshots. The three
+  const body = `The plain cluster has no security, service discovery, private ports or snapshots. The three
 hosts run firewalld, and already have Consul ${image.split(':').at(-1)} and the other images. They share the cores, so no order of the same work can be
 faster than the last column.
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { playbookOf, reset, timed } from './fleet.mjs';
 import { raftyard } from './methods.mjs';
 import { Relay } from './relay.mjs';
-import { median, s, section, within } from './report.mjs';
+import { median, row, s, within } from './report.mjs';
 
 const ROUND_TRIP_MS = 150;
 const ROWS = {
@@ -35,10 +35,10 @@ async function relayed(hosts, text, roundTripMs, work) {
       text.replace(/(?<= port: )\d+/g, (port) => ports.get(Number(port))),
     );
     const results = {};
-    const measure = async (row, run) => {
+    const measure = async (name, run) => {
       const before = relay.depth;
-      results[row] = { ms: await timed(run), chain: relay.depth - before };
-      console.log(`${row} at ${roundTripMs} ms: ${s(results[row].ms)} s, chain ${results[row].chain}`);
+      results[name] = { ms: await timed(run), chain: relay.depth - before };
+      console.log(`${name} at ${roundTripMs} ms: ${s(results[name].ms)} s, chain ${results[name].chain}`);
     };
     await work({ hosts, home, document, measure, sshPort: ports.get(hosts.list[0].sshPort) });
     return results;
@@ -75,8 +75,8 @@ export async function latencyPart(hosts, text, rounds) {
     await both(`${text}secure: { gossip: true, tls: true, acl: true }\n`, dailyCommands);
   await both(text, playbook);
   await reset(hosts, hosts.list.length);
-  const rows = Object.entries(ROWS).map(([row, goal]) => {
-    const of = (runs, what) => median(runs.flatMap((run) => run[row]?.[what] ?? []));
+  const rows = Object.entries(ROWS).map(([name, goal]) => {
+    const of = (runs, what) => median(runs.flatMap((run) => run[name]?.[what] ?? []));
     const [without, delayed] = [of(near, 'ms'), of(far, 'ms')];
     return {
       ...goal,
@@ -88,12 +88,11 @@ export async function latencyPart(hosts, text, rounds) {
   const verdicts = rows.flatMap(({ title, trips, most }) =>
     most === undefined ? [] : within(title, trips, most, 'round trips'),
   );
-  const body = `A relay adds ${ROUND_TRIP_MS} ms to each round trip of SSH, except the TCP handshake. Raftyard logs in as root with a key, and manages three secured servers
-with firewalld for ${rounds} rounds; \`destroy\` saves a snapshot first. The Ansible playbook from \`raftyard export\` runs once, without security.
-The last column is the extra time divided by the delay, so it misses round trips that overlap with other work.
-
-| Command | Without latency, s | At ${ROUND_TRIP_MS} ms, s | Round trips |
-|---|---|---|---|
-${rows.map(({ title, without, delayed, trips }) => `| ${title} | ${s(without)} | ${s(delayed)} | ${trips} |`).join('\n')}`;
-  return section('latency', 'Distant hosts', verdicts, body);
+  const cells = rows.map(
+    ({ title, without, delayed, trips }) => `${title} ${s(without)} / ${s(delayed)} / ${trips}`,
+  );
+  return row('latency', 'Distant hosts', verdicts, {
+    result: `Seconds without latency / seconds at ${ROUND_TRIP_MS} ms / round trips: ${cells.join('; ')}`,
+    method: `A relay adds ${ROUND_TRIP_MS} ms to each round trip of SSH, except the TCP handshake. Raftyard logs in as root with a key, and manages three secured servers with firewalld for ${rounds} rounds; \`destroy\` saves a snapshot first. The Ansible playbook from \`raftyard export\` runs once, without security. The round trips are the extra time divided by the delay, so they miss those that overlap with other work.`,
+  });
 }

@@ -1,4 +1,4 @@
-/** Counts the requests that fail while a new version is shipped to two hosts: with `redeploy`, with Compose alone, and by Swarm. */
+/** Counts the requests that fail while a new version is shipped to two hosts: by each method of shipping, and through the guide's proxies. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -6,7 +6,7 @@ import { runnerImport } from 'vite';
 import { heading, root } from '../../../scripts/lib/run.mjs';
 import { initCluster, joinSwarm, leaveSwarm, openSwarmPorts } from './first-deployment.mjs';
 import { waitFor } from './registering.mjs';
-import { median, row, s, within } from './report.mjs';
+import { median, s, section, series, within } from './report.mjs';
 
 const PLUGIN = '/usr/local/lib/docker/cli-plugins/docker-compose';
 const FOLDER = '/srv/web';
@@ -14,16 +14,20 @@ const UP = 'docker compose up -d --no-deps web';
 const WAIT_MS = 10_000;
 /** Longer than the clients keep an answer. */
 const MARGIN_MS = 6000;
+const RECOVERY_GOAL_SECONDS = 10;
 
-const composeFile = (image) => `services:
+const typed = async (path) => (await runnerImport(join(root, path))).module;
+
+const composeFile = (image, host, labels) => `services:
   web:
     image: ${image}
     command: [node, /app/shipping.cjs, serve]
     volumes: ["${FOLDER}:/app:ro"]
+    hostname: ${host.name}
     network_mode: bridge
     ports: ["8080:8080"]
     environment: [VERSION]
-    labels: { SERVICE_NAME: web, SERVICE_CHECK_HTTP: / }
+    labels: ${JSON.stringify(labels)}
 `;
 
 /** The check has the registrar's default times. The image may have no shell, and no HTTP client but Node's. */
@@ -58,14 +62,14 @@ class Shipping {
     return this.hosts.ssh(host, command, { shared: true, input });
   }
 
-  async equip() {
-    const { COMPOSE, condaFile } = (await runnerImport(join(root, 'tests/support/conda.ts'))).module;
+  async equip(labels = { SERVICE_NAME: 'web', SERVICE_CHECK_HTTP: '/' }) {
+    const { COMPOSE, condaFile } = await typed('tests/support/conda.ts');
     const compose = readFileSync(await condaFile(COMPOSE, 'bin/docker-compose'));
     const program = readFileSync(new URL('shipping.cjs', import.meta.url));
     for (const host of this.hosts.list) {
       await this.on(host, `install -D -m 755 /dev/stdin ${PLUGIN}`, compose);
       await this.on(host, `install -D -m 644 /dev/stdin ${FOLDER}/shipping.cjs`, program);
-      await this.on(host, `cat >${FOLDER}/compose.yaml`, composeFile(this.image));
+      await this.on(host, `cat >${FOLDER}/compose.yaml`, composeFile(this.image, host, labels));
     }
   }
 
@@ -101,6 +105,17 @@ class Shipping {
       await waitFor('the service passes', 60_000, async () =>
         (await this.on(host, 'curl -s 127.0.0.1:8500/v1/health/state/critical')).startsWith('[]'),
       );
+  }
+
+  /** Ships the next version as the guide's script does: all hosts start together, and take turns. */
+  release() {
+    this.#version++;
+    return this.atOnce();
+  }
+
+  async clear() {
+    await Promise.all(this.hosts.list.map((host) => this.on(host, `rm -rf ${FOLDER} ${PLUGIN}`)));
+    await this.hosts.wipe();
   }
 
   async startSwarm() {
@@ -139,18 +154,24 @@ class Shipping {
   }
 }
 
-const sum = (counts, key) => counts.reduce((total, one) => total + one[key], 0);
+const total = (values) => values.reduce((sum, value) => sum + value, 0);
 
-function perRelease(counts, key) {
-  const values = counts.map((one) => one[key]);
-  const [least, most] = [Math.min(...values), Math.max(...values)];
-  return least === most ? `${least}` : `${least}–${most}`;
+function range(values, digits = 0) {
+  if (values.length === 0) return 'not run';
+  const [least, most] = [Math.min(...values), Math.max(...values)].map((value) => value.toFixed(digits));
+  return least === most ? least : `${least}–${most}`;
+}
+
+const column = (counts, key) => counts.map((count) => count[key]);
+
+async function newShipping(hosts) {
+  const { REGISTRAR_IMAGE } = await import(join(root, 'dist/shared/capabilities/registrar/desired/image.js'));
+  return new Shipping(hosts, REGISTRAR_IMAGE);
 }
 
 /** The part `redeploy` of the bench. */
 export async function redeployPart(hosts, consul, rounds) {
-  const { REGISTRAR_IMAGE } = await import(join(root, 'dist/shared/capabilities/registrar/desired/image.js'));
-  const shipping = new Shipping(hosts, REGISTRAR_IMAGE);
+  const shipping = await newShipping(hosts);
   const measure = async (title, ship, name = 'web.service.consul', options = '') => {
     heading(`Shipping a new version: ${title}`);
     const counts = [];
@@ -165,28 +186,92 @@ export async function redeployPart(hosts, consul, rounds) {
     await shipping.equip();
     await shipping.atOnce();
     const own = [
-      await measure('redeploy in turn', () => shipping.inTurn()),
-      await measure('redeploy at once', () => shipping.atOnce()),
+      await measure('**`redeploy`, in turn**', () => shipping.inTurn()),
+      await measure('**`redeploy`, started together**', () => shipping.atOnce()),
     ];
-    const compose = await measure('Compose alone', () => shipping.composeAlone());
+    const compose = await measure('Compose alone, host after host', () => shipping.composeAlone());
     await shipping.startSwarm();
-    const swarm = await measure('Swarm', () => shipping.swarmUpdate(), 'ship_web', '--network calls');
-    const counts = own.flatMap((one) => one.counts);
-    const cells = [...own, compose, swarm].map(
-      (one) => `${one.title} ${perRelease(one.counts, 'fresh')} / ${perRelease(one.counts, 'kept')}`,
+    const swarm = await measure(
+      'Swarm’s `docker service update`',
+      () => shipping.swarmUpdate(),
+      'ship_web',
+      '--network calls',
+    );
+    const ownCounts = own.flatMap(({ counts }) => counts);
+    const ownFailures = total(ownCounts.map(({ fresh, kept }) => fresh + kept));
+    const rows = [...own, compose, swarm].map(
+      ({ title, counts }) =>
+        `| ${title} | ${range(column(counts, 'fresh'))} | ${range(column(counts, 'kept'))} |`,
     );
     const overhead = median(shipping.overheads);
     const verdicts = [
-      within('failed requests with redeploy', sum(counts, 'fresh') + sum(counts, 'kept'), 0, 'requests'),
+      within('failed requests with redeploy', ownFailures, 0, 'requests'),
       within('a host beyond the wait and the application’s start', overhead / 1000, 3, 's', 2),
     ];
-    return row('redeploy --consul FILE', 'Shipping a new version', verdicts, {
-      result: `Failed requests of one client in one release, with a lookup for each request / with answers kept for 5 s: ${cells.join('; ')}. The clients sent ${2 * sum(counts, 'sent')} requests during redeploys. Beyond its wait, the command and the application's start, redeploy took ${s(overhead)} s on a host.`,
-      method: `The default cluster runs Consul ${consul.split(':').at(-1)}. Each method ships ${rounds} releases to two hosts. The application needs 2.5 s to start, and finishes its requests on SIGTERM. Clients on a third host and on one of the two send 10 requests a second to a random address of the answer, without retries. Compose alone goes from host to host without waiting. Swarm updates a global service with DNS round robin and a health check every 5 s.`,
-    });
+    const body = `Each method ships ${rounds} releases to two hosts of the default cluster, on Consul ${consul.split(':').at(-1)}. The application starts in 2.5 s, is checked every 5 s, and
+finishes its requests on SIGTERM. Clients on a third host and on one of the two each send 10 requests a second to a random address of the DNS answer,
+without retries or keep-alive. Swarm updates a global service with DNS round robin, not its default virtual address, which a kept answer would not affect.
+
+| Failed requests of a client in a release | A lookup for each request | Answers kept for 5 s |
+|---|---|---|
+${rows.join('\n')}
+
+Beyond its wait, the command and the application's start, \`redeploy\` takes ${s(overhead)} s on a host.`;
+    return section('redeploy --consul FILE', 'Shipping a new version', verdicts, body);
   } finally {
     await leaveSwarm(hosts);
-    await Promise.all(hosts.list.map((host) => shipping.on(host, `rm -rf ${FOLDER} ${PLUGIN}`)));
-    await hosts.wipe();
+    await shipping.clear();
+  }
+}
+
+/** The part `proxies` of the bench. @param programs the file of each proxy */
+export async function proxiesPart(hosts, consul, rounds, programs) {
+  const { measureCallers, webLabels } = await typed('tests/bench/proxies/main.ts');
+  const shipping = await newShipping(hosts);
+  try {
+    const applications = [{ name: 'traefik', hosts: [shipping.third.name] }];
+    const cluster = await initCluster(hosts, consul, [], { applications });
+    await cluster.apply();
+    await shipping.equip(webLabels());
+    await shipping.release();
+    const callers = await measureCallers({
+      range: hosts.range,
+      programs,
+      rounds,
+      nodeImage: shipping.image,
+      token: await cluster.token(),
+      release: () => shipping.release(),
+    });
+    const verdicts = callers.flatMap(({ title, releases, follower, leader }) => [
+      within(`${title}: failed in releases`, total(column(releases, 'failed')), 0, 'requests'),
+      within(
+        `${title}: healed after a silent host`,
+        Math.max(...column([...follower, ...leader], 'healedSeconds')),
+        RECOVERY_GOAL_SECONDS,
+        's',
+        1,
+      ),
+    ]);
+    const rows = callers.map(({ title, releases, follower, leader }) => {
+      const lost = `${total(column(releases, 'failed'))} of ${total(column(releases, 'sent'))}`;
+      const silent = (key, digits) =>
+        series([follower, leader], (events) => range(column(events, key), digits));
+      return `| ${title} | ${lost} | ${silent('failed', 0)} | ${silent('healedSeconds', 1)} |`;
+    });
+    const body = `The guide's proxies run on a third host, in front of the application above, on Consul ${consul.split(':').at(-1)}. Each row stands for 10 requests a second, GET and POST, with
+keep-alive and a timeout of 5 s. After each release, one of the application's hosts goes silent, in turn a follower and the leader. *Healed* is the time
+until the last request that failed or took a second. A pool can lose a request as the stopping application closes its idle connections.
+
+| Caller | Failed in ${rounds} releases | Silent follower / leader: failed | Healed, s |
+|---|---|---|---|
+${rows.join('\n')}`;
+    return section(
+      'proxies --consul FILE --caddy FILE --traefik FILE --haproxy FILE',
+      'Proxies and pools',
+      verdicts,
+      body,
+    );
+  } finally {
+    await shipping.clear();
   }
 }

@@ -1,15 +1,18 @@
-/** The application and the client of the part `redeploy`: `node shipping.cjs serve`, or `node shipping.cjs call NAME PORT`. */
+/** The application and the client of the parts `redeploy` and `proxies`: `node shipping.cjs serve`, or `node shipping.cjs call NAME PORT`. */
 const { resolve4 } = require('node:dns/promises');
 const { createServer, get } = require('node:http');
+const { hostname } = require('node:os');
 
 const START_MS = 2500;
 const KEPT_MS = 5000;
 const EVERY_MS = 100;
 const LONGEST_MS = 10 * 60_000;
 
-/** It needs a while to start, and finishes its requests on SIGTERM. */
+/** It needs a while to start, answers with its host's name, and finishes its requests on SIGTERM. */
 function serve() {
-  const server = createServer((_request, response) => response.end(process.env.VERSION));
+  const server = createServer((request, response) =>
+    request.on('end', () => response.end(hostname())).resume(),
+  );
   setTimeout(() => server.listen(8080, () => console.log(Date.now())), START_MS);
   process.on('SIGTERM', () => server.close(() => process.exit(0)));
 }

@@ -3,6 +3,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { partName } from '../../bench/lib/part-names.mjs';
 import { row, section, withResult } from '../../bench/lib/report.mjs';
+import { outcomeOf } from '../../bench/proxies/outcome.js';
+import { recipes } from '../../bench/proxies/recipes.js';
 
 it.each([
   ['raising', 'deploy'],
@@ -18,6 +20,41 @@ it.each([
     { encoding: 'utf8' },
   );
   expect(stderr).toContain('--sizes needs --only planning');
+});
+
+describe('the part proxies', () => {
+  it('names each program that is missing', () => {
+    const args = ['--only', 'proxies', '--caddy', process.execPath, '--traefik', 'no-such-file'];
+    const { stderr } = spawnSync(process.execPath, ['tests/bench/bench.mjs', ...args], {
+      encoding: 'utf8',
+      env: { ...process.env, PATH: '' },
+    });
+    expect(stderr).toContain(
+      'needs traefik in PATH or --traefik FILE, and haproxy in PATH or --haproxy FILE',
+    );
+  });
+
+  it('finds the recipes in the guide, and keeps the proxies from calling out', () => {
+    const { caddy, traefik, haproxy } = recipes('192.0.2.1');
+    expect(caddy.config).toMatch(/local_certs.*dynamic srv/s);
+    expect(traefik.args).toMatch(/checkNewVersion=false.*sendAnonymousUsage=false.*consulcatalog/);
+    expect(haproxy.config).toMatch(/nameserver bridge 192\.0\.2\.1:53.*server-template/s);
+  });
+
+  it('counts a slow request against the healing, but not as failed', () => {
+    const post = { url: 'http://shop.example/', method: 'POST' };
+    const attempts = [
+      { ...post, at: 11_000, ms: 5, error: 'status 502' },
+      { ...post, at: 17_500, ms: 1010, host: 'docker02' },
+      { ...post, at: 19_000, ms: 5, host: 'docker02' },
+    ];
+    expect(outcomeOf(attempts, 10_000)).toEqual({
+      sent: 3,
+      failed: 1,
+      healedSeconds: 7.5,
+      errors: ['POST: status 502'],
+    });
+  });
 });
 
 describe('a result in the docs', () => {
