@@ -1,9 +1,9 @@
 import { memo, useLayoutEffect, useRef, useState } from 'react';
 import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
+import type { NodeLine } from '../../lib/merge-logs.js';
 import { machineOf } from '../../stores/machines.js';
 import styles from './logs.module.css';
-import type { NodeLine } from './merge.js';
 
 interface LogLinesProps {
   readonly lines: readonly NodeLine[];

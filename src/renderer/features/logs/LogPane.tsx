@@ -4,7 +4,9 @@ import { useMemo, useState } from 'react';
 import { type Message, msg, nameList, numberText, plural } from '../../../shared/text/index.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import type { Level } from '../../lib/log-lines.js';
+import { atLeast } from '../../lib/merge-logs.js';
 import { matching } from '../../lib/search.js';
+import { TAIL, useLogs } from '../../lib/use-logs.js';
 import { useCan, useOffers } from '../../stores/connection.js';
 import { useDocument, validTopology } from '../../stores/document.js';
 import { machineOf } from '../../stores/machines.js';
@@ -13,8 +15,6 @@ import { ErrorNote } from '../../ui/parts.js';
 import { SearchInput } from '../../ui/SearchInput.js';
 import { LogLines } from './LogLines.js';
 import styles from './logs.module.css';
-import { atLeast } from './merge.js';
-import { TAIL, useLogs } from './useLogs.js';
 
 const TAILS = [TAIL, 10_000];
 const LEVELS = [

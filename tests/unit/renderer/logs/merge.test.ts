@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { atLeast, mergeLines } from '../../../../src/renderer/features/logs/merge.js';
 import { MAX_LINES } from '../../../../src/renderer/lib/log-lines.js';
+import { atLeast, mergeLines } from '../../../../src/renderer/lib/merge-logs.js';
 
 const EMPTY = { lines: [], received: 0 };
 const line = (second: number | null, text: string) => ({

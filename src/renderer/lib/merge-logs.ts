@@ -1,6 +1,6 @@
 /** Merges and filters the logs of several agents. Pure. */
-import type { LogLine } from '../../../shared/ipc/index.js';
-import { type Level, levelOf, MAX_LINES, type NumberedLine } from '../../lib/log-lines.js';
+import type { LogLine } from '../../shared/ipc/index.js';
+import { type Level, levelOf, MAX_LINES, type NumberedLine } from './log-lines.js';
 
 export interface NodeLine extends NumberedLine {
   readonly node: string;

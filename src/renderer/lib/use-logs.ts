@@ -1,9 +1,9 @@
 /** Follows the logs of nodes or containers. */
 
 import { useEffect, useState } from 'react';
-import { type ErrorEnvelope, toEnvelope } from '../../../shared/errors.js';
-import { call, listen, newTask } from '../../lib/ipc.js';
-import { type MergedLog, mergeLines, type NodeLine } from './merge.js';
+import { type ErrorEnvelope, toEnvelope } from '../../shared/errors.js';
+import { call, listen, newTask } from './ipc.js';
+import { type MergedLog, mergeLines, type NodeLine } from './merge-logs.js';
 
 export const TAIL = 500;
 const EMPTY: MergedLog = { lines: [], received: 0 };
@@ -22,12 +22,12 @@ interface Logs {
 }
 
 /** Follows the logs while the component is mounted. @param places `datacenter/node` or `host/container` of each */
-export function useLogs(places: readonly string[], kind: 'agent' | 'container'): Logs {
+export function useLogs(places: readonly string[], kind: 'agent' | 'container', firstTail = TAIL): Logs {
   const [all, setAll] = useState(EMPTY);
   const [frozen, setFrozen] = useState<MergedLog | null>(null);
   const [ended, setEnded] = useState<Logs['ended']>(new Map());
   // A new object starts the streams again.
-  const [request, setRequest] = useState({ tail: TAIL });
+  const [request, setRequest] = useState({ tail: firstTail });
   const wanted = places.join();
   useEffect(() => {
     setAll(EMPTY);
