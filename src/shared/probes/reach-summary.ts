@@ -23,9 +23,11 @@ const PRIVATE: readonly Reach[] = ['networks', 'addresses', 'cluster'];
 /** A port that is known to be open is worse than an unknown one. */
 const WIDEST_FIRST: readonly Reach[] = [...OPEN, 'unknown', ...PRIVATE, 'host'];
 
+export const isOpenReach = (reach: Reach): boolean => OPEN.includes(reach);
+
 /** A host that could not be checked may let others through to a private port. */
 const certainReach = ({ reach = 'unknown', uncheckedHosts }: Partial<PortReach>): Reach =>
-  uncheckedHosts === undefined || OPEN.includes(reach) ? reach : 'unknown';
+  uncheckedHosts === undefined || isOpenReach(reach) ? reach : 'unknown';
 
 /** Returns the reach of the most open port, with everyone whom any of them admits. */
 export function widestReach(ports: readonly Partial<PortReach>[]): ReachSummary {
@@ -38,7 +40,7 @@ export function widestReach(ports: readonly Partial<PortReach>[]): ReachSummary 
 
 /** Returns a reach in a word or two. */
 export function reachWord({ reach, admitted }: ReachSummary): Message {
-  if (OPEN.includes(reach)) return msg`open{#port}`;
+  if (isOpenReach(reach)) return msg`open{#port}`;
   if (reach === 'unknown') return msg`unknown`;
   return admitted.length === 0 ? msg`private` : msg`private + ${firstOf(admitted, 1)}`;
 }

@@ -174,6 +174,21 @@ it('shows a crashed container with its exit code and its log', async ({ page, ov
   expect(await page.getByTestId('container-web').textContent()).not.toContain('docker logs');
   await page.getByTestId('container-web').getByTestId('crash-logs').click();
   await page.getByTestId('log-lines').getByText('last words').waitFor();
+  await page.getByTestId('container-log').getByTestId('log-start').waitFor();
+  expect(await overview.health.isVisible()).toBe(true);
+  await page.keyboard.press('Escape');
+  await page.getByTestId('container-log').waitFor({ state: 'detached' });
+});
+
+it('finds a container by its image, and explains redeploy', async ({ page, main }) => {
+  await onHost(`docker tag ${CONSUL} redis:7; ${RUN} --name sessions redis:7 600`);
+  await main.show('Services');
+  await (await main.search('redis')).getByText('sessions').click();
+  await page.getByRole('region', { name: 'Log of sessions on docker01' }).waitFor();
+  await onHost('docker rm -f sessions');
+  await main.run('redeploy');
+  expect(await page.getByTestId('redeploy-command').textContent()).toContain('/redeploy web docker compose');
+  await page.keyboard.press('Escape');
 });
 
 const startStep = (page: Page, step: string): Locator =>
@@ -315,3 +330,23 @@ it.runIf(more.MORE)('keeps the old token until the overlap is ended', async ({ p
   expect(await consul(old, 'kv put shop/a 2')).toContain('403');
   expect(await consul(await tokenOnHost(), 'kv put shop/a 3')).toContain('Success');
 });
+
+it.runIf(more.MORE)(
+  'records one event for a redeploy, with both images',
+  async ({ page, main, overview }) => {
+    const api = (tag: string): string =>
+      `docker tag ${CONSUL} api:${tag}; ${RUN} --name api -p 8090:80 -l SERVICE_NAME=api api:${tag} 600`;
+    await onHost(api('1.4.0'));
+    await main.show('Overview');
+    await overview.cellIn('none', 'api').waitFor({ timeout: 60_000 });
+    await main.show('Topology');
+    await page.getByRole('tab', { name: 'Events' }).click();
+    const { workdir } = await rangeDocument();
+    await onHost(
+      `${workdir}/redeploy --last --wait 3 api sh -c 'sleep 5; docker rm -f api; sleep 2; ${api('1.5.0')}'`,
+    );
+    const events = page.getByTestId('events');
+    await events.getByText('api 1.4.0 → 1.5.0 on docker01').waitFor({ timeout: 60_000 });
+    expect((await events.innerText()).match(/\bapi\b/g)).toEqual(['api']);
+  },
+);

@@ -1,4 +1,4 @@
-/** The window offers a private network, and keeps services and unlabeled ports private. */
+/** The window offers a private network, and chooses who can connect to services and unlabeled ports. */
 import { beforeAll, expect, onTestFinished } from 'vitest';
 import { CONSUL, range } from '../../integration/support/range.js';
 import {
@@ -10,6 +10,7 @@ import {
 } from '../../integration/support/rented.js';
 import { more } from '../../integration/support/steps.js';
 import { RunningApp } from '../app.js';
+import { findings } from '../axe.js';
 import { appOnRange } from '../fixture.js';
 import { QuestionDialogs } from '../pages/questions.js';
 
@@ -36,12 +37,9 @@ more.describe('on rented servers', () => {
     await page.getByText(privateAddress('docker03')).first().waitFor();
   });
 
-  it('an open service is noted, and made private', { timeout: 600_000 }, async ({
-    page,
-    main,
-    plan,
-    overview,
-  }) => {
+  it('an open service is noted, made private, opened to one address, and opened again', {
+    timeout: 600_000,
+  }, async ({ page, main, plan, overview }) => {
     // An address for documentation counts as public. Nothing is sent to it.
     await onRented('docker01', 'ip addr add 203.0.113.5/32 dev private0');
     await plan.make();
@@ -51,19 +49,46 @@ more.describe('on rented servers', () => {
       `docker run -d --init -p 6379:80 -l SERVICE_NAME=cache --name cache --entrypoint httpd ${CONSUL} -f -p 80`,
     );
     await main.healthy();
-    const reach = (await overview.open('cache')).getByTestId('reach-cache');
-    await reach.getByText('open to the internet').waitFor({ timeout: 60_000 });
     await overview.showProblems();
     await page
       .getByText('cache is open on a public address of docker01')
       .first()
       .waitFor({ timeout: 120_000 });
-    await reach.getByTestId('keep-private').click();
+    const reach = overview.row('cache').getByTestId('reach-cache');
+    const awaitReach = async (text: string): Promise<void> => {
+      await main.show('Overview');
+      await reach.getByText(text, { exact: true }).waitFor({ timeout: 60_000 });
+    };
+
+    await awaitReach('open');
+    await reach.press('Enter');
+    await page.locator('[role="menu"]:focus-within').waitFor();
+    for (const key of ['ArrowDown', 'ArrowUp']) await page.keyboard.press(key);
+    expect(await findings(page)).toEqual([]);
+    await page.keyboard.press('Enter');
     await plan.heading.getByText('will reach cache (6379)').waitFor({ timeout: 120_000 });
     expect(await plan.apply()).toBe('done');
-    await overview.open('cache');
-    await reach.getByText('private', { exact: true }).waitFor({ timeout: 60_000 });
-    expect(await reach.getByTestId('keep-private').count()).toBe(0);
+
+    await awaitReach('private');
+    await reach.click();
+    expect(await page.getByRole('menuitem').allTextContents()).toEqual(['Allow an address…', 'Open again']);
+    await page.getByTestId('allow-address').click();
+    await page.getByTestId('allowed-address').fill('0.0.0.0/0');
+    await page.getByTestId('confirm-address').click();
+    await page.getByText('includes every address').waitFor();
+    await page.getByTestId('allowed-address').fill('192.0.2.50');
+    await page.getByTestId('confirm-address').click();
+    await page
+      .getByText('192.0.2.50 at port 6379, which leads to cache (6379)')
+      .waitFor({ timeout: 120_000 });
+    expect(await plan.apply()).toBe('done');
+
+    await awaitReach('private + 192.0.2.50');
+    await reach.click();
+    await page.getByTestId('open-again').click();
+    await page.getByText('may connect: cache (6379)').waitFor({ timeout: 120_000 });
+    expect(await plan.apply()).toBe('done');
+    await awaitReach('open');
   });
 
   it('every port of an unlabeled container has its reach', { timeout: 600_000 }, async ({
@@ -81,6 +106,7 @@ more.describe('on rented servers', () => {
     const field = page.getByRole('textbox', { name: 'Private ports' });
     await field.fill('5432 from 192.0.2.50');
     await field.blur();
+    expect(await page.locator('[data-field="privatePorts"]').textContent()).not.toContain('Reset to default');
     await field.fill(`${await field.inputValue()}\n7000\n9000-9001`);
     await plan.make();
     expect(await plan.apply()).toBe('done');
@@ -107,10 +133,11 @@ more.describe('on rented servers', () => {
     const port = (name: string) => overview.panel.getByTestId(new RegExp(`^reach-${name}$`));
     const shown = async (container: string, name: string) => {
       await overview.open(container);
-      return [
-        await port(name).getAttribute('data-reach'),
-        await port(name).getByTestId('keep-private').count(),
-      ];
+      await port(name).click();
+      await page.locator('[role="menu"]:focus-within').waitFor();
+      const offers = await page.getByTestId('keep-private').count();
+      await page.keyboard.press('Escape');
+      return [await port(name).getAttribute('data-reach'), offers];
     };
     await overview.open('db');
     await port('5432/tcp').getByText('private, and open to 192.0.2.50').waitFor({ timeout: 60_000 });
@@ -121,8 +148,14 @@ more.describe('on rented servers', () => {
     expect(await page.getByTestId('container-dual').textContent()).toContain('its own address on lan');
     for (const name of ['6379/tcp', '6380/udp'])
       expect(await shown('redis', name), name).toEqual(['internet', 1]);
-    await port('6379/tcp').getByTestId('keep-private').click();
-    await plan.heading.getByText('will reach redis (6379)').waitFor({ timeout: 120_000 });
+    await overview.open('direct');
+    await port('6390/tcp').click();
+    await page.getByTestId('keep-private').click();
+    await plan.heading.getByText('will reach direct (6390)').waitFor({ timeout: 120_000 });
+    await overview.open('redis');
+    await port('6379/tcp').click();
+    await page.getByTestId('keep-private').click();
+    await plan.heading.getByText('will reach direct (6390), redis (6379)').waitFor({ timeout: 120_000 });
     expect(await plan.apply()).toBe('done');
     await overview.open('redis');
     await port('6379/tcp').getByText('private', { exact: true }).waitFor({ timeout: 60_000 });

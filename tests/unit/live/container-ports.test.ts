@@ -164,10 +164,10 @@ it('shows the ports that no service shows, and a long run on one line', () => {
       { ...open(32_768), openPorts: [], chosenPorts: [32_768] },
     ],
   } as unknown as ListedContainer;
-  expect(portLines(listed).map(({ name, entries }) => [name, entries])).toEqual([
-    ['81/tcp', ['81']],
-    ['82/tcp', ['82']],
-    ['10000-10299/udp', ['10000-10299']],
-    ['32768/tcp', []],
+  expect(portLines(listed).map(({ name, ports }) => [name, ports.length])).toEqual([
+    ['81/tcp', 1],
+    ['82/tcp', 1],
+    ['10000-10299/udp', 300],
+    ['32768/tcp', 1],
   ]);
 });

@@ -15,7 +15,6 @@ import { verdictText } from '../../../shared/live/names/text.js';
 import type { JudgedInstance } from '../../../shared/live/names/types.js';
 import { serviceAddress } from '../../../shared/live/service-address.js';
 import { msg } from '../../../shared/text/index.js';
-import { portEntries } from '../../../shared/values/index.js';
 import { showContainerLog } from '../../commands/pages.js';
 import { useSay } from '../../i18n/index.js';
 import { Address } from '../Address.js';
@@ -25,7 +24,7 @@ import { useSentence } from '../problem-text.js';
 import { withCode } from '../with-code.js';
 import { ContainerLabels } from './ContainerLabels.js';
 import styles from './container.module.css';
-import { Reach } from './Reach.js';
+import { ReachMenu } from './Reach.js';
 import { StateMark } from './StateMark.js';
 
 interface DetailsProps extends Pick<HostContainers, 'host' | 'node' | 'datacenter'> {
@@ -71,20 +70,18 @@ export function ContainerDetails({ container, host, node, datacenter, liveState,
             <Address {...addressOf(service)} />
           </div>
           {service.reach !== undefined && (
-            <Reach
-              name={service.name}
-              reach={service.reach}
-              admitted={service.admitted}
-              entries={portEntries(service.openPorts ?? [])}
-            />
+            <div className={styles.reach}>
+              <ReachMenu name={service.name} ports={[{ ...service, host }]} isDetailed />
+            </div>
           )}
         </Fragment>
       ))}
       <div className={styles.ports}>
         {portLines(container).map((line) => (
-          <Reach key={`${line.name} ${line.reach}`} {...line}>
+          <div key={`${line.name} ${line.reach}`} className={styles.reach}>
             <span className="mono">{line.name}</span>
-          </Reach>
+            <ReachMenu name={line.name} ports={line.ports.map((port) => ({ ...port, host }))} isDetailed />
+          </div>
         ))}
         {portNotes(container).map((note) => (
           <div key={note.template} className="muted" data-testid="port-note">

@@ -1,7 +1,6 @@
 import { Menu } from '@mantine/core';
 import { ChevronDown } from 'lucide-react';
-import { type ReactNode, useRef, useState } from 'react';
-import type { Reach as Who } from '../../../shared/probes/reach.js';
+import { useRef, useState } from 'react';
 import {
   type HostPort,
   type ReachAction,
@@ -14,10 +13,9 @@ import { type Message, msg } from '../../../shared/text/index.js';
 import { portOfEntry } from '../../../shared/topology/private-ports.js';
 import { askForAddress, KEEP_PRIVATE, keepPrivate, openAgain } from '../../commands/private-ports.js';
 import { useSay } from '../../i18n/index.js';
-import { can, useCan } from '../../stores/connection.js';
+import { useCan } from '../../stores/connection.js';
 import { useDocument, validTopology } from '../../stores/document.js';
 import { useApplyWaits } from '../../stores/problems.js';
-import { ActionButton } from '../buttons.js';
 import styles from './container.module.css';
 
 const ACTIONS: Readonly<Record<ReachAction, { label: Message; run(port: string): void }>> = {
@@ -30,11 +28,13 @@ interface ReachMenuProps {
   /** The service, container or port. */
   readonly name: string;
   readonly ports: readonly HostPort[];
+  /** Says it in a phrase instead of a word, where there is room. */
+  readonly isDetailed?: true;
   readonly tabIndex?: number | undefined;
 }
 
 /** Says who can connect to some ports, and offers to change that. A table has hundreds of these, so the menu exists only while it is open. */
-export function ReachMenu({ name, ports, tabIndex }: ReachMenuProps) {
+export function ReachMenu({ name, ports, isDetailed, tabIndex }: ReachMenuProps) {
   const say = useSay();
   const button = useRef<HTMLButtonElement>(null);
   const [isOpen, setOpen] = useState(false);
@@ -47,8 +47,8 @@ export function ReachMenu({ name, ports, tabIndex }: ReachMenuProps) {
     );
 
   const summary = widestReach(ports);
-  const word = say(reachWord(summary));
   const details = say(reachText(summary.reach, summary.admitted));
+  const text = isDetailed ? details : say(reachWord(summary));
   const shown = {
     className: summary.reach === 'internet' ? 'warn' : 'muted',
     title: details,
@@ -56,7 +56,7 @@ export function ReachMenu({ name, ports, tabIndex }: ReachMenuProps) {
     'data-reach': summary.reach,
   };
   const hasKnownPort = ports.some(({ port }) => port > 0);
-  if (!canApply || !hasKnownPort) return <span {...shown}>{word}</span>;
+  if (!canApply || !hasKnownPort) return <span {...shown}>{text}</span>;
 
   const close = (): void => {
     setOpen(false);
@@ -74,7 +74,7 @@ export function ReachMenu({ name, ports, tabIndex }: ReachMenuProps) {
         aria-expanded={isOpen}
         onClick={() => setOpen(true)}
       >
-        <span>{word}</span>
+        <span>{text}</span>
         <ChevronDown size={12} aria-hidden />
       </button>
       {isOpen && <Choices ports={ports} onClose={close} />}
@@ -96,10 +96,13 @@ function Choices({ ports, onClose }: Pick<ReachMenuProps, 'ports'> & { onClose()
       onClose={onClose}
       position="bottom-start"
       returnFocus={false}
+      withInitialFocusPlaceholder={false}
       clickOutsideEvents={POINTER_EVENTS}
     >
       <Menu.Target>
-        <span className={styles.reachAnchor} aria-hidden aria-label={say(msg`Who can connect`)} />
+        <span className={styles.reachAnchor} aria-hidden>
+          <span className="visually-hidden">{say(msg`Who can connect`)}</span>
+        </span>
       </Menu.Target>
       {/* The keys of the menu must not also move through the table around it. */}
       <Menu.Dropdown className={styles.reachChoices} onKeyDown={(event) => event.stopPropagation()}>
@@ -127,37 +130,5 @@ function Choices({ ports, onClose }: Pick<ReachMenuProps, 'ports'> & { onClose()
         ))}
       </Menu.Dropdown>
     </Menu>
-  );
-}
-
-interface ReachProps {
-  /** The service or port. */
-  readonly name: string;
-  readonly reach: Who;
-  readonly admitted: readonly string[] | undefined;
-  /** The entries of `privatePorts` that would close it. */
-  readonly entries: readonly string[];
-  /** Precedes the text. */
-  readonly children?: ReactNode;
-}
-
-/** Says who can reach a service or a port, and offers to make it private. */
-export function Reach({ name, reach, admitted, entries, children }: ReachProps) {
-  const say = useSay();
-  const applyWaits = useApplyWaits();
-  return (
-    <div className={styles.reach} data-testid={`reach-${name}`} data-reach={reach}>
-      {children}
-      <span className={reach === 'internet' ? 'warn' : 'muted'}>{say(reachText(reach, admitted))}</span>
-      {entries.length > 0 && can('apply') && !applyWaits && (
-        <ActionButton
-          label={KEEP_PRIVATE}
-          size="compact-xs"
-          aria-label={say(msg`Keep private: ${name}`)}
-          onClick={() => keepPrivate(entries)}
-          data-testid="keep-private"
-        />
-      )}
-    </div>
   );
 }

@@ -3,15 +3,14 @@ import { groupBy } from '../../../group-by.js';
 import type { PortReach } from '../../../probes/reach.js';
 import { containerReachNotes, hostReachNotes } from '../../../probes/reach-text.js';
 import { type Message, msg } from '../../../text/index.js';
-import { portEntries } from '../../../values/index.js';
-import type { HostContainers, ListedContainer } from './containers.js';
+import { coversPort, portEntries } from '../../../values/index.js';
+import type { HostContainers, ListedContainer, ListedPort } from './containers.js';
 
 export interface PortLine extends Pick<PortReach, 'reach'> {
   /** Such as `6379/tcp` or `10000-10100/udp`. */
   readonly name: string;
   readonly admitted: readonly string[] | undefined;
-  /** The entries of `privatePorts` that would close it. */
-  readonly entries: readonly string[];
+  readonly ports: readonly ListedPort[];
 }
 
 /** Returns the ports that no line of a service shows. A long run of ports with the same reach takes one line. */
@@ -24,12 +23,12 @@ export function portLines({ ports = [], services }: ListedContainer): PortLine[]
   );
   return [...alike.values()]
     .flatMap((same) => {
-      const [{ protocol, reach, admitted, openPorts }] = same;
+      const [{ protocol, reach, admitted }] = same;
       return portEntries(same.map(({ port }) => port)).map((entry) => ({
         name: `${entry}/${protocol}`,
         reach,
         admitted,
-        entries: openPorts.length === 0 ? [] : [entry],
+        ports: same.filter(({ port }) => coversPort([entry], port)),
       }));
     })
     .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));

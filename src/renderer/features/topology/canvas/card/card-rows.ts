@@ -13,7 +13,8 @@ import { groupBy } from '../../../../../shared/group-by.js';
 import type { LiveState } from '../../../../../shared/live/index.js';
 import { serviceAddress } from '../../../../../shared/live/service-address.js';
 import { oncePer } from '../../../../../shared/memo.js';
-import type { PortReach, Reach } from '../../../../../shared/probes/reach.js';
+import type { Reach } from '../../../../../shared/probes/reach.js';
+import { isOpenReach, widestReach } from '../../../../../shared/probes/reach-summary.js';
 import type { Message } from '../../../../../shared/text/index.js';
 import { LIST } from '../layout.js';
 
@@ -59,24 +60,16 @@ export interface ListContext {
   readonly unread: CardList['unread'];
 }
 
-/** Widest first. A port that is known to be open is worse than an unknown one. */
-const OPEN: readonly Reach[] = ['internet', 'network', 'firewall'];
-const REACHES: readonly Reach[] = [...OPEN, 'unknown', 'networks', 'addresses', 'cluster', 'host'];
-
-/** A host that could not be checked may let others through to a private port. */
-const certainReach = ({ reach = 'unknown', uncheckedHosts }: Partial<PortReach>): Reach =>
-  uncheckedHosts === undefined || OPEN.includes(reach) ? reach : 'unknown';
-
 function reachOf(replicas: readonly Workload[], context: ListContext): RowReach | undefined {
   const { liveState, datacenter, node, unread } = context;
   if (unread === 'containers') return { reach: 'unknown', admitted: [], isReported: false };
   const all = replicas.flatMap(({ reaches = [] }) => reaches);
   if (all.length === 0) return undefined;
-  const found = all.map(certainReach);
   // The containers were read before this replica started, or it has no container.
-  if (replicas.some(({ reaches, crash }) => reaches === undefined && crash === undefined))
-    found.push('unknown');
-  const reach = REACHES.find((one) => found.includes(one)) ?? 'unknown';
+  const hasUnreadReplica = replicas.some(
+    ({ reaches, crash }) => reaches === undefined && crash === undefined,
+  );
+  const { reach, admitted } = widestReach(hasUnreadReplica ? [...all, { reach: 'unknown' }] : all);
   const isReported =
     reach === 'internet' &&
     (liveState?.problems ?? []).some(
@@ -86,7 +79,7 @@ function reachOf(replicas: readonly Workload[], context: ListContext): RowReach 
         one.node === node &&
         replicas.some(({ name, container }) => one.service === name || one.service === container),
     );
-  return { reach, admitted: [...new Set(all.flatMap(({ admitted = [] }) => admitted))], isReported };
+  return { reach, admitted, isReported };
 }
 
 /** The name leads to the instances of all nodes, so its port is theirs too. */
@@ -130,7 +123,7 @@ function rowOf(replicas: readonly [Workload, ...Workload[]], context: ListContex
 function rankOf({ state, reach, isService }: Row): number {
   if (isFailure(state) || state === 'warning') return STATES.indexOf(state) - STATES.length;
   if (state === 'stopped') return 5;
-  const isOpen = reach !== undefined && OPEN.includes(reach.reach);
+  const isOpen = reach !== undefined && isOpenReach(reach.reach);
   if (isService) return isOpen ? 0 : 1;
   if (isOpen) return 2;
   return reach === undefined ? 4 : 3;
