@@ -1,4 +1,4 @@
-/** Takes the demo's steps in the window (see the crash, start the container, open Consul's UI), and a screenshot of each. */
+/** Takes the demo's steps in the window (see the crash, start the container, open the table and Consul's UI), and a screenshot of each. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { _electron } from 'playwright';
@@ -21,6 +21,17 @@ export async function shopOnGraph(page) {
   // Serf needs time to compute network coordinates.
   await canvas.getByText(/\d ms/).first().waitFor();
   return start;
+}
+
+/**
+ * Waits until the Overview's table shows both versions of web.
+ * @param {import('playwright').Page} page
+ * @returns the cell of the crashed worker
+ */
+export async function shopInTable(page) {
+  const table = page.getByTestId('service-table');
+  await table.getByText('1.5.0').waitFor();
+  return table.getByTestId('service-row-worker').locator('[data-state="crashed"]');
 }
 
 /**
@@ -48,10 +59,13 @@ export async function film({ executable, args, env, folder }) {
     await page.getByRole('dialog').waitFor({ state: 'detached' });
     await page.locator('[data-testid="row-mailer"][data-state="passing"]').waitFor();
     await shoot('2-repaired');
+    await page.getByRole('navigation').getByRole('button', { name: 'Overview' }).click();
+    await (await shopInTable(page)).waitFor();
+    await shoot('3-table');
     await page.getByRole('navigation').getByRole('button', { name: 'Consul UI' }).click();
     const ui = await consulUi(app);
     await ui.getByText('consul', { exact: true }).first().waitFor({ timeout: WAIT_MS });
-    await shoot('3-consul-ui');
+    await shoot('4-consul-ui');
   } finally {
     await app.close();
   }

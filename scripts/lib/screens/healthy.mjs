@@ -1,11 +1,11 @@
-/** The README's picture: the graph on which `npm run demo` ends. */
+/** The README's pictures: the graph on which `npm run demo` ends, and its table. */
 import { REGISTRAR_IMAGE } from '../../../dist/shared/capabilities/registrar/desired/image.js';
 import { startShop } from '../demo-containers.mjs';
 import { demoDocument } from '../demo-document.mjs';
-import { shopOnGraph } from '../film.mjs';
+import { shopInTable, shopOnGraph } from '../film.mjs';
 import { topologyOn } from './hosts.mjs';
 
-/** Three healthy servers with the demo's containers, of which one has crashed. */
+/** Three healthy servers with the demo's containers, of which two have crashed. */
 export async function healthy(ui, shoot, hosts) {
   const topology = topologyOn(
     'shop',
@@ -27,4 +27,8 @@ export async function healthy(ui, shoot, hosts) {
   await shopOnGraph(ui.page);
   await ui.part('node-card-node1').click({ position: { x: 100, y: 10 } });
   await shoot('live', () => ui.showInspector());
+  await ui.menu('view-overview');
+  await (await shopInTable(ui.page)).click();
+  await ui.part('log-tail').getByText('crash').waitFor();
+  await shoot('table');
 }
