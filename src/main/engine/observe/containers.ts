@@ -1,5 +1,4 @@
 /** Reads the state of the agents' containers. */
-import { setTimeout } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import type { LogCause } from '../../../shared/consul/index.js';
 import { CLUSTER_LABEL, NODE_LABEL } from '../../../shared/desired/labels.js';
@@ -9,6 +8,7 @@ import type { ContainerState } from '../../../shared/live/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Host, Node, Topology } from '../../../shared/topology/types.js';
 import type { HostConnection } from '../../host/types.js';
+import { inTime } from '../../lib/wait.js';
 import { whyExited } from '../agents/last-log-lines.js';
 import type { Observer } from './observer.js';
 
@@ -74,7 +74,7 @@ const isNoAnswer = (error: unknown): boolean => error instanceof RaftyardError &
 /** An SSH connection outlives its host until the keepalive ends it, and a command may also wait for a new connection. */
 async function isSilent(connection: HostConnection): Promise<boolean> {
   const failsToAnswer = connection.exec(['true'], { timeoutMs: SSH_PROBE_MS }).then(() => false, isNoAnswer);
-  return await Promise.race([failsToAnswer, setTimeout(SSH_PROBE_MS, true, { ref: false })]);
+  return (await inTime(SSH_PROBE_MS, failsToAnswer)) ?? true;
 }
 
 /** Throws the error of a request to Docker, or `host-unreachable` if the host does not answer anything else either. */

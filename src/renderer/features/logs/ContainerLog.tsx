@@ -34,7 +34,7 @@ function Drawer({ host, name }: { readonly host: string; readonly name: string }
       ref={drawer}
       className={styles.drawer}
       tabIndex={-1}
-      aria-label={say(title)}
+      aria-label={say(msg`Logs of ${name}`)}
       onKeyDown={({ key }) => key === 'Escape' && close()}
       data-testid="container-log"
     >
