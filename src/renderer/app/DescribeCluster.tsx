@@ -1,3 +1,4 @@
+import type { Health } from '../../shared/live/headline.js';
 import { clusterPresence, hasMembers } from '../../shared/live/index.js';
 import { msg } from '../../shared/text/index.js';
 import { useSay, useTime } from '../i18n/index.js';
@@ -6,7 +7,7 @@ import { documentLabel, documentName, useDocument } from '../stores/document.js'
 import { useLive } from '../stores/live.js';
 import { useRun } from '../stores/run.js';
 import { useUi } from '../stores/ui.js';
-import { type Health, healthOf, useHealth } from '../ui/health.js';
+import { healthOf, useHealth } from '../ui/health.js';
 import { DescribeTab } from './DescribeTab.js';
 
 const MAX_TEXT = 200;

@@ -2,7 +2,8 @@
 import { useEffect } from 'react';
 import { create } from 'zustand';
 import { useShallow } from 'zustand/shallow';
-import { knownCrashesAt, type SeenContainers } from '../../shared/capabilities/registrar/live/crashes.js';
+import { knownCrashesAt } from '../../shared/capabilities/registrar/live/crashes.js';
+import type { Listing } from '../../shared/capabilities/registrar/live/host-workloads.js';
 import { groupBy } from '../../shared/group-by.js';
 import { isNewNode } from '../../shared/live/deployed.js';
 import type { LiveNode } from '../../shared/live/types.js';
@@ -12,8 +13,6 @@ import { can } from './connection.js';
 import { useDocument } from './document.js';
 import { useLive } from './live.js';
 import { isInView, useTabs } from './tabs.js';
-
-export type Listing = SeenContainers | 'failed';
 
 const POLL_MS = 10_000;
 /** A read inspects every container of a host, so unchanged hosts are read less often if there are many. */

@@ -1,5 +1,6 @@
 import { CircleAlert, CircleCheck, CircleDashed, History, TriangleAlert } from 'lucide-react';
 import { useState } from 'react';
+import type { Health } from '../../../shared/live/headline.js';
 import type { Outline } from '../../../shared/live/outline.js';
 import { isLackOfSnapshots } from '../../../shared/live/rules/backups.js';
 import { dateTimeText, msg, plural, serversIn } from '../../../shared/text/index.js';
@@ -13,7 +14,7 @@ import { useServiceTable } from '../../stores/service-table.js';
 import { useVisit } from '../../stores/visit.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { DiagnoseButton } from '../../ui/DiagnoseButton.js';
-import { type Health, useHealth } from '../../ui/health.js';
+import { useHealth } from '../../ui/health.js';
 import { useLastKnown } from '../../ui/last-known.js';
 import { FOLDED_LINES, NotChecked, ProblemList } from '../../ui/ProblemList.js';
 import { Connect, NotWatching } from '../../ui/parts.js';

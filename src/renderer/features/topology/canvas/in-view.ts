@@ -1,7 +1,8 @@
 /** Decides whose containers the canvas reads: reading them inspects every container of a host. */
 import { useMemo } from 'react';
+import type { Listing } from '../../../../shared/capabilities/registrar/live/host-workloads.js';
 import { useDocument } from '../../../stores/document.js';
-import { type Listing, useContainersOf } from '../../../stores/host-containers.js';
+import { useContainersOf } from '../../../stores/host-containers.js';
 import type { Selected } from '../../../stores/ui.js';
 import type { PlacedArea, PlacedNode } from './arrange.js';
 import type { Opened } from './flow.js';

@@ -1,0 +1,57 @@
+/** What runs on each host of a cluster. Pure. */
+import type { LiveState } from '../../../live/index.js';
+import { oncePer } from '../../../memo.js';
+import { allNodes, type Topology } from '../../../topology/index.js';
+import type { SeenContainers } from './crashes.js';
+import { catalogState, type Workload, workloadsOf } from './workloads.js';
+
+export type Listing = SeenContainers | 'failed';
+
+export interface HostWorkloads {
+  readonly host: string;
+  readonly node: string;
+  readonly datacenter: string;
+  readonly address: string;
+  /** undefined: it is not deployed or not read yet, or the cluster has no registrars. */
+  readonly listing: Listing | undefined;
+  readonly workloads: readonly Workload[];
+}
+
+interface Readings {
+  readonly topology: Topology | undefined;
+  readonly liveState: LiveState | null;
+  readonly watching: boolean;
+  readonly listings: ReadonlyMap<string, Listing>;
+}
+
+const NONE: readonly never[] = [];
+
+/** A listing that has not changed keeps its identity, so its containers need no comparison. */
+const fingerprintOf = oncePer((host: HostWorkloads): string =>
+  JSON.stringify(host, (key, value) => (key === 'listing' || key === 'listed' ? undefined : value)),
+);
+
+/** Returns the workloads of every host. A host that has not changed since `last` keeps its identity, and so does the list. */
+export function clusterWorkloads(
+  { topology, liveState, watching, listings }: Readings,
+  last: readonly HostWorkloads[],
+): readonly HostWorkloads[] {
+  const before = new Map(last.map((host) => [host.host, host]));
+  const hosts = (topology === undefined ? NONE : allNodes(topology)).map(({ datacenter, node, host }) => {
+    const place = { node: node.name, datacenter: datacenter.name };
+    const listing = listings.get(host.name);
+    const workloads = workloadsOf({
+      ...place,
+      liveState,
+      declared: node.services ?? NONE,
+      listing: listing === 'failed' ? undefined : listing,
+      isOutdated: catalogState(liveState, datacenter.name, watching) !== 'current',
+    });
+    const now = { ...place, host: host.name, address: host.advertise, listing, workloads };
+    const old = before.get(host.name);
+    const isSame = old !== undefined && old.listing === listing && fingerprintOf(old) === fingerprintOf(now);
+    return isSame ? old : now;
+  });
+  const hasChanged = hosts.length !== last.length || hosts.some((host, index) => host !== last[index]);
+  return hasChanged ? hosts : last;
+}

@@ -1,0 +1,191 @@
+/** The cluster's health in a few words, for the top bar and the Overview. Pure. */
+import type { ProblemRow, ProblemRows } from '../doctor/overview.js';
+import { type Message, msg, namesOr, plural, type Text } from '../text/index.js';
+import { serviceKey } from './names/key.js';
+import { isUnread } from './outline.js';
+import { clusterPresence, hasMembers, type LastObservation } from './presence.js';
+import { isHealthUnknown } from './status.js';
+import type { LiveProblemCode } from './types.js';
+
+export interface Health {
+  readonly tone: 'good' | 'warn' | 'bad' | 'muted' | 'accent';
+  readonly text: string;
+  /** When it was read; absent if that is not known, or part of the text. */
+  readonly asOf?: string;
+  /** For a narrow place; absent if it is the text. */
+  readonly short?: string;
+}
+
+/** What the window knows beside the live state, and how it words things. */
+export interface HeadlineContext {
+  readonly diagnosis: ProblemRows;
+  readonly crashCount: number;
+  /** The document lists the nodes, unlike one that has only an address. */
+  readonly listsNodes: boolean;
+  say(text: Text): string;
+  time(at: string): string;
+  machineOf(node: string): string;
+}
+
+/** Problems of this computer's access, not of the cluster. */
+const UNREAD: ReadonlySet<LiveProblemCode> = new Set(['access-limited', 'token-needed']);
+
+/** The pending changes that add a node or a datacenter. */
+const NOT_DEPLOYED: ReadonlySet<LiveProblemCode> = new Set([
+  'container-not-running',
+  'node-missing',
+  'stale',
+]);
+
+/** What fails among the applications. */
+interface Failures {
+  readonly down: readonly Message[];
+  readonly crashed: readonly Message[];
+}
+
+/** A service that is down counts also if its row is that of its cause, such as a lost host. */
+function failuresOf(rows: readonly ProblemRow[], crashed: number): Failures {
+  const outages = rows.flatMap(({ problems }) => problems.filter(({ code }) => code === 'name-down'));
+  const down = new Set(outages.map(serviceKey)).size;
+  return {
+    down: down === 0 ? [] : [plural(down, msg`1 service down`, msg`${down} services down`)],
+    crashed:
+      crashed === 0 ? [] : [plural(crashed, msg`1 container failed`, msg`${crashed} containers failed`)],
+  };
+}
+
+/** Returns what is wrong in a few words, for an error that leaves the cluster with its leader and its members. */
+function errorHeadline({ code, problems: [first] }: ProblemRow, { machineOf }: HeadlineContext): Message {
+  switch (code) {
+    case 'leader-disputed':
+    case 'split-servers':
+      return msg`Servers disagree about the leader`;
+    case 'servers-disagree':
+      return msg`Servers disagree about the catalog`;
+    case 'not-a-voter':
+      return msg`A server cannot vote`;
+    case 'token-rejected':
+    case 'dns-token-rejected':
+      return msg`A token is rejected`;
+    case 'work-unfinished':
+      return msg`A change is not finished`;
+    case 'token-revived':
+      return msg`A revoked token works again`;
+    case 'certificate-expired':
+      return msg`A certificate has expired`;
+    case 'registrar-down':
+    case 'registrar-lagging':
+      return msg`Containers are not being registered`;
+    case 'resolver-down':
+    case 'resolver-silent':
+    case 'resolver-upstream':
+      return msg`A DNS resolver is not working`;
+    case 'checks-unsynced':
+      return msg`The catalog is out of date`;
+    case 'service-missing':
+      return msg`A service is not registered`;
+    case 'docker-unavailable':
+      return msg`Docker is unavailable on a host`;
+    case 'not-in-topology':
+    case 'node-differs':
+    case 'node-id-differs':
+      return msg`The cluster differs from its document`;
+    case 'unreadable':
+      return msg`Part of the cluster cannot be seen`;
+    default:
+      return msg`${first?.node === undefined ? (first?.host ?? first?.datacenter ?? '') : machineOf(first.node)} has a problem`;
+  }
+}
+
+/**
+ * Returns the cluster's most severe state; it is healthy only if *Problems* has no error. Pending changes and the health checks of
+ * applications do not count, but services that are down are counted before it, and so are crashed containers beside it.
+ */
+export function headlineOf(
+  live: LastObservation & { readonly watching: boolean },
+  context: HeadlineContext,
+): Health {
+  const { diagnosis, crashCount, listsNodes, say, time, machineOf } = context;
+  const { liveState, watching } = live;
+  // An absent cluster is a current result, not stale data.
+  if (clusterPresence(live) === 'absent') return { tone: 'muted', text: say(msg`not running`) };
+  if (liveState === null) {
+    const unwatched = live.hostPresence === 'present' ? msg`not connected` : msg`not connected yet`;
+    return { tone: 'muted', text: say(watching ? msg`connecting…` : unwatched) };
+  }
+  if (liveState.datacenters.length === 0)
+    return {
+      tone: 'muted',
+      text: say(liveState.problems.length === 0 ? msg`connecting…` : msg`not connected`),
+    };
+  const { problems, pending } = diagnosis;
+  const unapplied = pending.filter(({ code }) => NOT_DEPLOYED.has(code));
+  const added = new Set(unapplied.map(({ node }) => node));
+  const datacenters = liveState.datacenters.filter(({ name }) =>
+    unapplied.every(({ code, datacenter }) => code !== 'stale' || datacenter !== name),
+  );
+  const nodes = datacenters.flatMap((dc) =>
+    // Without a document that lists it, a node that has left is no longer expected.
+    dc.nodes.filter(
+      (node) => node.inTopology && !added.has(node.name) && (listsNodes || node.status !== 'left'),
+    ),
+  );
+  if (isUnread(liveState, nodes)) return { tone: 'muted', text: say(msg`connecting…`) };
+  if (liveState.staleSince !== null)
+    return !listsNodes || hasMembers(liveState)
+      ? { tone: 'warn', text: say(msg`stale since ${time(liveState.staleSince)}`) }
+      : { tone: 'bad', text: say(msg`no server responds`) };
+  const asOf = say(msg`as of ${time(liveState.asOf)}`);
+  if (liveState.connection?.identity?.match === 'other')
+    return { tone: 'bad', text: say(msg`Different cluster`), asOf };
+  const { down, crashed } = failuresOf(problems, crashCount);
+  const joined = (...parts: readonly Message[]): string => parts.map((part) => say(part)).join(' · ');
+  const [mainFailure] = [...down, ...crashed];
+  const withFailures = (fault: Message, tone: Health['tone'] = 'warn'): Health => ({
+    tone,
+    text: joined(...down, fault, ...crashed),
+    asOf,
+  });
+  // A catalog that cannot be read proves no outage.
+  const unknown: Health = {
+    tone: crashed.length > 0 ? 'warn' : 'muted',
+    text: joined(msg`Health unknown`, ...crashed),
+    asOf,
+  };
+  if (isHealthUnknown(liveState)) return unknown;
+  const alive = nodes.filter((node) => node.status === 'alive' && node.container !== 'exited').length;
+  const muted = new Set(liveState.problems.flatMap(({ code, node }) => (code === 'node-muted' ? node : [])));
+  const leaders = datacenters.map((dc) => dc.leader);
+  const isLeaderless = leaders.includes(null) || problems.some(({ code }) => code === 'quorum-lost');
+  if (isLeaderless) {
+    const health = withFailures(msg`No leader · writes have stopped`, 'bad');
+    return { ...health, short: say(msg`No leader · writes have stopped`) };
+  }
+  const expected = nodes.filter(({ name, status }) => status === 'alive' || !muted.has(name)).length;
+  if (alive < expected) return withFailures(msg`Degraded · ${alive} of ${nodes.length} alive`);
+  const old = datacenters.find((dc) => dc.staleSince !== null);
+  if (old !== undefined) return withFailures(msg`No response from ${old.name}`);
+  const cut = liveState.wan.find(({ state }) => state === 'cut');
+  if (cut !== undefined && problems.some(({ code }) => code === 'wan-cut'))
+    return withFailures(msg`Disconnected · ${cut.a} and ${cut.b}`);
+  const error = problems.find(({ severity, code }) => severity === 'error' && !UNREAD.has(code));
+  if (error !== undefined) return withFailures(errorHeadline(error, context));
+  if (liveState.problems.some(({ code }) => UNREAD.has(code))) return unknown;
+  if (mainFailure !== undefined)
+    return {
+      tone: 'warn',
+      text: joined(...down, ...crashed, msg`Consul is healthy`),
+      short: say(mainFailure),
+      asOf,
+    };
+  const hosts = liveState.problems.flatMap((problem) =>
+    problem.code === 'host-unreachable' && !pending.includes(problem) ? [problem.host ?? ''] : [],
+  );
+  if (hosts.length > 0) {
+    const names = namesOr(hosts, msg`${hosts.length} hosts`);
+    return { tone: 'warn', text: say(msg`Healthy · cannot reach ${names} over SSH`), asOf };
+  }
+  const only = leaders.length === 1 ? leaders[0] : undefined;
+  const text = only == null ? say(msg`Healthy`) : say(msg`Healthy · leader ${machineOf(only)}`);
+  return { tone: 'good', text, asOf };
+}
