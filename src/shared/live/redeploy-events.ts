@@ -1,10 +1,11 @@
 /** Turns each redeploy into one event, from its claim in the catalog and the containers of its host before and after. Pure. */
-import { versionsOf } from '../capabilities/registrar/live/versions.js';
+
 import { groupBy } from '../group-by.js';
 import { visibleIn } from '../reading.js';
 import { isClaimId } from '../values/claims.js';
 import { defined } from '../values/defined.js';
 import { type DatacenterEvidence, type Evidence, isPending } from './evidence.js';
+import { versionsOf } from './image-versions.js';
 import { SERF } from './lookup.js';
 import { isMaintenanceCheck } from './maintenance.js';
 import type { ObservedCheck } from './observations.js';
@@ -32,6 +33,8 @@ interface Turn {
   readonly place: Place;
   /** The containers of its host that had crashed before it. */
   readonly earlierCrashes: readonly string[];
+  /** The first containers that were read during it. They stand in for a release that had not been read before. */
+  firstSeen?: Release;
   isClaimed: boolean;
   end?: { readonly at: number; readonly hasFailed: boolean };
   isReported?: true;
@@ -132,6 +135,10 @@ export class RedeployEvents {
   /** Returns the event of a turn that has ended, once its host has been read again. */
   #report(turn: Turn, host: HostSurvey | undefined, now: number): LiveEvent[] {
     const { place, end, earlierCrashes } = turn;
+    const key = keyOf(place);
+    const isOwn = (service: string): boolean => keyOf({ ...place, service }) === key;
+    const after = host?.startedInstances?.filter(({ service }) => isOwn(service)) ?? [];
+    if (after.length > 0) turn.firstSeen ??= after;
     if (end === undefined || turn.isReported) return [];
     const reading = host?.failedContainers;
     const isReadSince = reading !== undefined && !isPending(reading) && reading.at >= end.at;
@@ -139,16 +146,14 @@ export class RedeployEvents {
     if (!isReadSince && !isOverdue) return [];
     turn.isReported = true;
 
-    const key = keyOf(place);
-    const isOwn = (service: string): boolean => keyOf({ ...place, service }) === key;
-    const before = this.#releases.get(key) ?? [];
     const event = { at: new Date(end.at).toISOString(), ...place };
     if (!isReadSince || reading.state !== 'complete') {
       this.#releases.delete(key);
       return [{ ...event, kind: end.hasFailed ? 'redeploy-failed' : 'redeployed' }];
     }
 
-    const after = host?.startedInstances?.filter(({ service }) => isOwn(service)) ?? [];
+    const hasEnded = ({ at }: Release[number]): boolean => !after.some((running) => running.at === at);
+    const before = this.#releases.get(key) ?? turn.firstSeen?.filter(hasEnded) ?? [];
     this.#releases.set(key, after);
     const started = after.filter(({ at }) => !before.some((old) => old.at === at));
     const crashed = crashesOn(host).filter(

@@ -346,7 +346,9 @@ it.runIf(more.MORE)(
       `${workdir}/redeploy --last --wait 3 api sh -c 'sleep 5; docker rm -f api; sleep 2; ${api('1.5.0')}'`,
     );
     const events = page.getByTestId('events');
-    await events.getByText('api 1.4.0 → 1.5.0 on docker01').waitFor({ timeout: 60_000 });
+    await expect
+      .poll(() => events.innerText(), { timeout: 30_000 })
+      .toContain('api 1.4.0 → 1.5.0 on docker01');
     expect((await events.innerText()).match(/\bapi\b/g)).toEqual(['api']);
   },
 );

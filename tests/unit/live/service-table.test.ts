@@ -24,8 +24,8 @@ import {
   nameEnding,
   tableSummary,
 } from '../../../src/shared/capabilities/registrar/live/table-text.js';
-import { versionsOf } from '../../../src/shared/capabilities/registrar/live/versions.js';
 import type { Workload, WorkloadState } from '../../../src/shared/capabilities/registrar/live/workloads.js';
+import { versionsOf } from '../../../src/shared/live/image-versions.js';
 import type { LiveState } from '../../../src/shared/live/index.js';
 import { widestReach } from '../../../src/shared/probes/reach-summary.js';
 import { complete } from '../../../src/shared/reading.js';

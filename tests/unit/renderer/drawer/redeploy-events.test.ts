@@ -74,6 +74,7 @@ it.each<[string, Step[], string[]]>([
   ['a version whose claim was missed', [OLD, NOTHING, NEW, NEW], [CHANGE]],
   ['a version that starts beside the old one', [OLD, running(['1.4.0', 1], ['1.5.0', 2]), NEW], [CHANGE]],
   ['the same tag', [OLD, [TURN], [], running(['1.4.0', 2])], ['web was redeployed on node2, and runs 1.4.0']],
+  ['an old image that was first read during the turn', [[TURN], OLD, [], NEW], [CHANGE]],
   ['an unknown old image', [[TURN], NEW, [], NEW], ['web was redeployed on node2, and runs 1.5.0']],
   ['an unknown new image', [OLD, [TURN], [], UNREAD, NEW], ['The redeploy of web on node2 ended; its image could not be read']],
   ['a command without effect', [OLD, [TURN], [], OLD], ['The redeploy of web on node2 ended without a new container']],

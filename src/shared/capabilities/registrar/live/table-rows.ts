@@ -1,10 +1,10 @@
 /** The rows and cells of the table of services by host. Pure. */
 import { groupBy } from '../../../group-by.js';
+import { tagOf, versionsOf } from '../../../live/image-versions.js';
 import type { LiveState } from '../../../live/index.js';
 import { type ServiceAddress, serviceAddress } from '../../../live/service-address.js';
 import type { HostPort } from '../../../probes/reach-summary.js';
 import { isUnreadPlace, type Place, rowKeyOf, type TableColumn } from './table-columns.js';
-import { tagOf, versionsOf } from './versions.js';
 import { byState, isFailure, type Workload } from './workloads.js';
 
 export interface Replica extends Workload {

@@ -1,8 +1,10 @@
 /** Tells the versions of some containers apart by their images. Pure. */
-import { groupBy } from '../../../group-by.js';
-import type { ListedContainer } from './containers.js';
+import { groupBy } from '../group-by.js';
 
-type Image = Pick<ListedContainer, 'image' | 'digests'>;
+interface Image {
+  readonly image: string;
+  readonly digests?: readonly string[];
+}
 
 interface Reference {
   readonly repository: string;
