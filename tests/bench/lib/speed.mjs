@@ -7,7 +7,7 @@ import { heading, root, Stop } from '../../../scripts/lib/run.mjs';
 import { output } from './hosts.mjs';
 import { ansibleIn, baseline } from './methods.mjs';
 import { PHASES, phasesOf } from './phases.mjs';
-import { atMost, median, section, withRange } from './report.mjs';
+import { atMost, median, row, withRange } from './report.mjs';
 
 /** Last part of the first address that the bench adds to a host. */
 const FIRST = 120;
@@ -142,8 +142,8 @@ export async function measurePreflight(hosts, folder, image, sizes, roundsAt) {
     const document = join(folder, `look-${size}.raftyard`);
     writeFileSync(document, documentOf(hosts, some, image));
     const facts = factsByAnsible(hosts, some, folder);
-    const row = { size, look: [], ansible: [], peak: [] };
-    const look = async () => row.peak.push(await raftyard(folder, ['plan', document, '--json']));
+    const measured = { size, look: [], ansible: [], peak: [] };
+    const look = async () => measured.peak.push(await raftyard(folder, ['plan', document, '--json']));
     // One untimed run of each warms the file cache.
     if (rows.length === 0) {
       await raftyard(folder, ['plan', document, '--json']);
@@ -151,14 +151,14 @@ export async function measurePreflight(hosts, folder, image, sizes, roundsAt) {
     }
     for (let round = 0; round < roundsAt(size); round++) {
       const turns = [
-        async () => row.look.push(await timed(look)),
-        async () => row.ansible.push(await timed(facts)),
+        async () => measured.look.push(await timed(look)),
+        async () => measured.ansible.push(await timed(facts)),
       ];
       for (const turn of round % 2 === 0 ? turns : turns.reverse()) await turn();
-      const [ours, theirs] = [row.look, row.ansible].map((list) => (list.at(-1) / 1000).toFixed(2));
-      console.log(`plan of ${size}: ${ours} s, Ansible ${theirs} s, ${row.peak.at(-1).toFixed(0)} MiB`);
+      const [ours, theirs] = [measured.look, measured.ansible].map((list) => (list.at(-1) / 1000).toFixed(2));
+      console.log(`plan of ${size}: ${ours} s, Ansible ${theirs} s, ${measured.peak.at(-1).toFixed(0)} MiB`);
     }
-    rows.push(row);
+    rows.push(measured);
   }
   await asBefore(hosts);
   return rows;
@@ -211,11 +211,11 @@ async function life(hosts, document, start, folder) {
 /** The measured operations on a three-server cluster, in order. */
 const LIFE = {
   baseline: 'parallel `docker run` over new SSH connections, until a leader',
-  apply: '**`raftyard apply --yes`** until exit',
+  apply: '`raftyard apply --yes` until exit',
   plan: '`raftyard plan` of the running cluster',
-  again: '**`raftyard apply --yes`** again, without changes',
+  again: '`raftyard apply --yes` again, without changes',
   stop: 'parallel `docker stop` over new SSH connections',
-  destroy: '**`raftyard destroy --yes`** until exit',
+  destroy: '`raftyard destroy --yes` until exit',
 };
 
 /** The part `deploy` of the bench. @param text a document of three servers, whose ports Raftyard opens in firewalld */
@@ -246,12 +246,9 @@ export async function deployPart(hosts, text, rounds) {
     atMost('`destroy` ÷ (`docker stop` + `plan`)', of('destroy'), of('stop') + of('plan'), 1.5),
   ];
   const docker = await hosts.ssh(hosts.list[0], "docker version -f '{{.Server.Version}}'", { shared: true });
-  const lines = Object.entries(LIFE).map(([what, title]) => `| ${title} | ${withRange(all(what))} |`);
-  const body = `The hosts have Docker Engine ${docker.trim()}, firewalld and the image of Consul ${lives[0].consul}. In each of ${rounds} rounds, plain Docker and Raftyard start
-and stop the same containers. The time of \`apply\` includes opening Consul's ports, which are already open for \`docker run\`.
-
-| Whole command | Time, s |
-|---|---|
-${lines.join('\n')}`;
-  return section('deploy', 'Deploying three servers', verdicts, body);
+  const times = Object.entries(LIFE).map(([what, title]) => `${title}: ${withRange(all(what))} s`);
+  return row('deploy', 'Deploying three servers', verdicts, {
+    result: times.join('; '),
+    method: `The hosts have Docker Engine ${docker.trim()}, firewalld and the image of Consul ${lives[0].consul}. In each of ${rounds} rounds, plain Docker and Raftyard start and stop the same containers. The time of \`apply\` includes opening Consul's ports, which are already open for \`docker run\`.`,
+  });
 }
