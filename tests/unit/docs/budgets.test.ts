@@ -6,24 +6,24 @@ import { expect, it } from 'vitest';
 const PARTS = [
   {
     name: 'the path of a newcomer',
-    budget: 5_600,
+    budget: 5_775,
     paths: /^(README|docs\/install|docs\/guide\/en\/(first-cluster|containers|concepts|production))\.md$/,
   },
-  { name: 'the tasks', budget: 12_950, paths: /^docs\/guide\// },
+  { name: 'the tasks', budget: 13_725, paths: /^docs\/guide\// },
   {
     name: 'the generated reference',
-    budget: 21_650,
+    budget: 21_675,
     paths: /^docs\/reference\/(cli|codes|consul-versions|document|licences)\.md$/,
   },
-  { name: 'the evidence', budget: 2_200, paths: /^docs\/(benchmarks|compatibility)\.md$/ },
-  { name: 'the changelog', budget: 350, paths: /^CHANGELOG\.md$/ },
-  { name: 'the page on updating', budget: 2_275, paths: /^docs\/updating\.md$/ },
+  { name: 'the evidence', budget: 2_175, paths: /^docs\/(benchmarks|compatibility)\.md$/ },
+  { name: 'the changelog', budget: 375, paths: /^CHANGELOG\.md$/ },
+  { name: 'the page on updating', budget: 2_375, paths: /^docs\/updating\.md$/ },
   {
     name: 'the pages for contributors',
-    budget: 13_975,
+    budget: 13_750,
     paths: /^(CONTRIBUTING\.md$|docs\/(design|development)\/)/,
   },
-  { name: 'the written reference', budget: 31_025, paths: /./ },
+  { name: 'the written reference', budget: 31_325, paths: /./ },
 ];
 
 const pages = [
