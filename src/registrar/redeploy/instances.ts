@@ -15,6 +15,16 @@ export interface Instance {
   /** The name of the container's image, and its short ID, because a tag can move. */
   readonly image: string;
   readonly service: ServiceDefinition;
+  /** Docker chose its published port. */
+  readonly hasChosenPort: boolean;
+}
+
+function isChosenPort({ HostConfig }: InspectedContainer, port: number): boolean {
+  const bindings: readonly ({ readonly HostPort?: string } | null)[] = Object.values(
+    HostConfig?.PortBindings ?? {},
+  ).flat();
+  const publishes = bindings.length > 0 || HostConfig?.PublishAllPorts === true;
+  return publishes && !bindings.some((binding) => binding?.HostPort === String(port));
 }
 
 function imageOf({ Image: fullId = '', Config }: InspectedContainer): string {
@@ -34,7 +44,14 @@ export function instancesOf(
     const found = containers.get(containerOfService(service.Meta) ?? '');
     if (found === undefined) return [];
     const key = `${service.Name} ${found.Id} ${found.State?.StartedAt}`;
-    return { key, container: { id: found.Id, name: containerName(found) }, image: imageOf(found), service };
+    const container = { id: found.Id, name: containerName(found) };
+    return {
+      key,
+      container,
+      image: imageOf(found),
+      service,
+      hasChosenPort: isChosenPort(found, service.Port),
+    };
   });
 }
 

@@ -54,8 +54,11 @@ export const imageLines = ({ before, surveys }: Outcome): string[] =>
 
 function portWarnings({ name, instances }: Survey, before: readonly Instance[]): string[] {
   const portsOf = (all: readonly Instance[]): number[] => distinct(all.map(({ service }) => service.Port));
-  const [oldPorts, newPorts] = [portsOf(ofService(name, before)), portsOf(instances)];
-  const closed = oldPorts.filter((port) => !newPorts.includes(port));
+  const old = ofService(name, before);
+  const [oldPorts, newPorts] = [portsOf(old), portsOf(instances)];
+  // Callers cannot rely on a port that Docker chooses anew at each start.
+  const reliable = portsOf(old.filter(({ hasChosenPort }) => !hasChosenPort));
+  const closed = reliable.filter((port) => !newPorts.includes(port));
   const opened = newPorts.filter((port) => !oldPorts.includes(port));
   const hasMoved = closed.length > 0 && opened.length > 0;
   if (!hasMoved) return [];
@@ -96,7 +99,7 @@ export const warningsAbout = (outcome: Outcome): string[] => [
   ...outcome.surveys.flatMap((survey) => portWarnings(survey, outcome.before)),
   ...unnamedIn(outcome).map((name) => {
     const verb = ofService(name, outcome.after).length > 0 ? 'replaced' : 'stopped';
-    return `The command also ${verb} ${name}, which was not named and may have lost requests. Name it too, or limit the command.`;
+    return `${name} was also ${verb} meanwhile, and may have lost requests. If the command did that, name it too, or limit the command.`;
   }),
   ...outcome.surveys.flatMap(traefikWarnings),
 ];

@@ -15,6 +15,8 @@ export const SYNC_MS = 15_000;
 const UNDECIDED_MS = 12_000;
 /** A host that was started together with this one may be about to repair the other instance. A slow SSH login can take 25 s. */
 const REPAIR_MS = 30_000;
+/** The instances of a turn that has just ended need a moment to pass again. */
+const RETURN_MS = 3000;
 
 export interface Turn {
   readonly reading: Reading;
@@ -70,6 +72,7 @@ class Wait {
   readonly #queue: Queue;
   readonly #staysUndecided = forAtLeast(UNDECIDED_MS);
   readonly #staysUnrepaired = forAtLeast(REPAIR_MS);
+  readonly #staysAlone = forAtLeast(RETURN_MS);
   #ticket: number;
   #movedAt = performance.now();
 
@@ -103,14 +106,21 @@ class Wait {
 
     const last = serving.filter((survey) => healthyElsewhere(survey).length === 0);
     const needsRepair = last.length > 0 && !this.run.request.last;
-    const isRepairOverdue = this.#staysUnrepaired(needsRepair && place.turn === undefined);
+    const isUnattended = needsRepair && place.turn === undefined;
+    const isRepairOverdue = this.#staysUnrepaired(isUnattended);
+    const isWorthTelling = this.#staysAlone(isUnattended);
     const isFirst = place.ahead.length === 0;
     if (!isFirst || mayEnterDns) return undefined;
     if (!needsRepair) return { reading, protect: serving.filter((survey) => !last.includes(survey)), last };
 
     const advice = lastInstanceAdvice(last, this.run.host.sightings, this.otherNodes);
     if (isRepairOverdue) throw new Failure(...advice, 'Or pass --last to accept an interruption.');
-    this.run.blockage.sayOnce('repair', ...advice, `Waiting up to ${seconds(REPAIR_MS)} for that to begin.`);
+    if (isWorthTelling)
+      this.run.blockage.sayOnce(
+        'repair',
+        ...advice,
+        `Waiting up to ${seconds(REPAIR_MS)} for that to begin.`,
+      );
     if (place.nextTicket !== undefined) this.#letPass(place.nextTicket, reading);
     return undefined;
   }

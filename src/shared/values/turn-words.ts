@@ -38,8 +38,10 @@ export function howToEndTurn<Words>(msg: Tag<Words>, { node, report }: HeldTurn)
   // While the command runs, the program outlasts SIGTERM. SIGKILL would leave the command running without a turn.
   const isInCommand = report.stage === 'command';
   const isProgramKnown = machine !== undefined && programPid !== undefined;
+  // A shell leaves its children running when it is killed.
+  const kill = `kill ${commandPid} $(pgrep -P ${commandPid})`;
   if (isProgramKnown && isInCommand && commandPid !== undefined)
-    return msg`It reports that redeploy is process ${programPid} on ${machine}, and its command is process ${commandPid}. To end the turn, run "kill ${commandPid}" there, or "kill -9 ${commandPid}" if the command ignores that.`;
+    return msg`It reports that redeploy is process ${programPid} on ${machine}, and its command is process ${commandPid}. To end the turn, run "${kill}" there, with -9 if necessary. Make sure that nothing else of the command keeps running.`;
   if (isProgramKnown && !isInCommand)
     return msg`It reports that redeploy is process ${programPid} on ${machine}. To end the turn, run "kill ${programPid}" there.`;
   return msg`To end the turn, find redeploy with "pgrep -af redeploy" on ${node}, or on the machine that started it, and kill both it and its command.`;

@@ -98,7 +98,7 @@ async function started(args: string, text: string): Promise<string> {
 const printed = () => on('docker03', 'cat /tmp/redeploy.log');
 
 /** Returns the command with which a blocked run advises to end the turn. */
-const adviceIn = (text: string): string => /run "(kill \d+)"/.exec(text)?.[1] ?? 'false';
+const adviceIn = (text: string): string => /run "(kill [^"]+)"/.exec(text)?.[1] ?? 'false';
 
 beforeAll(async () => {
   const three = await rangeDocument({ ...ALL, ...SHORT_TIMERS, registerContainers: {} });
@@ -202,7 +202,8 @@ it('keeps its turn after SIGTERM, and tells a second run how to end its command'
 });
 
 more.it('tells another host how to end a hung command', async () => {
-  await started('--wait 0 web sleep 600', 'Running the command');
+  await on('docker03', "echo 'sleep 601; true' >/tmp/hangs");
+  await started('--wait 0 web sh /tmp/hangs', 'Running the command');
   const { code, text } = await redeploy('docker02', '--timeout 1 web touch /tmp/never');
   expect([code, text]).toEqual([
     1,
@@ -210,6 +211,7 @@ more.it('tells another host how to end a hung command', async () => {
   ]);
   await on('docker03', adviceIn(text));
   await settled();
+  await on('docker03', "! pgrep -xf 'sleep 601'");
   expect((await redeploy('docker02', 'web true')).code).toBe(0);
 });
 
@@ -291,7 +293,7 @@ more.it(
     expect(code, text).toBe(0);
     expect(text).toMatch(/old image was cart:latest \((\w{12})\), and its new image is cart:latest \((?!\1)/);
     expect(text).toContain('The port of cart has changed from 8093 to 8094');
-    expect(text).toContain('The command also replaced web');
+    expect(text).toContain('web was also replaced');
     expect(text).toContain('traefik.http.routers.cart now differs from that on node2');
     await on('docker02', 'docker rm -f cart');
     await on('docker03', 'docker rm -f cart && ship web 8087 fix && docker rmi cart:latest');

@@ -661,7 +661,7 @@ describe('a redeploy', () => {
 
   it('is a warning after ten minutes in one stage, which says how to end it', () => {
     expect(stalled({})).toEqual([
-      'node2 has held the turn to redeploy DB for 11 min, and its command has been running for 10 min. It reports that redeploy is process 100 on runner, and its command is process 101. To end the turn, run "kill 101" there, or "kill -9 101" if the command ignores that.',
+      'node2 has held the turn to redeploy DB for 11 min, and its command has been running for 10 min. It reports that redeploy is process 100 on runner, and its command is process 101. To end the turn, run "kill 101 $(pgrep -P 101)" there, with -9 if necessary. Make sure that nothing else of the command keeps running.',
     ]);
     expect(stalled({ stage: 'checks' })).toEqual([expect.stringContaining('run "kill 100" there.')]);
     expect([stalled({ stageSeconds: 599 }), stalled({}, 'waiting'), stalled({}, 'failed')]).toEqual([

@@ -67,6 +67,21 @@ it.each([
   expect((await redeploy(['web', 'ship'], RUNS, ship)).code).toBe(code);
 });
 
+it('finishes its turn if nobody reads its output after the command has begun', async () => {
+  const host = new StubbedHost('bash');
+  host.write(FILE.path, FILE.content);
+  host.write(
+    '/job',
+    `{ bash "$ROOT${FILE.path}" web ship; echo $? >"$ROOT/code"; } | { exec <&-; : >"$ROOT/gone"; }`,
+  );
+  host.stub({
+    docker: `${NEXT}; echo run; next; echo 'say a stage'; echo exit 1`,
+    ship: 'until [ -e "$ROOT/gone" ]; do :; done',
+  });
+  await host.run('/job', []);
+  expect(host.read('code')).toBe('1\n');
+});
+
 it('ends with SIGTERM once its command has ended', async () => {
   const docker = `${NEXT}; echo run; next; kill "$(cat "$ROOT/pid")"; sleep 5; echo exit 0`;
   expect((await redeploy(['web', 'ship'], docker, 'echo $PPID >"$ROOT/pid"')).code).toBeNull();

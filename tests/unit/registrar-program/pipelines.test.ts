@@ -157,7 +157,7 @@ describe('a second run on one host', () => {
 
 describe('a hung command', () => {
   const ADVICE =
-    'redeploy is process 100 on runner, and its command is process 101. To end the turn, run "kill 101"';
+    'redeploy is process 100 on runner, and its command is process 101. To end the turn, run "kill 101 $(pgrep -P 101)"';
 
   it.each([
     ['its own host', () => first],
@@ -256,13 +256,23 @@ describe('the last lines', () => {
   // biome-ignore format: one case per line
   it.each<[string, () => unknown]>([
     ['The port of web has changed from 8080 to 9090', () => first.ship('web', 'web:2', { ports: { '80/tcp': 9090 } })],
-    ['The command also replaced api', () => first.ship('api', 'api:2')],
-    ['The command also stopped api', () => first.remove('api')],
+    ['api was also replaced', () => first.ship('api', 'api:2')],
+    ['api was also stopped', () => first.remove('api')],
     ['traefik.http.routers.web now differs from that on n2', () => first.ship('web', 'web:2', router('web', 'b'))],
   ])('warn: %s', async (warning, command) => {
     first.ship('api', 'api:1');
     second.ship('web', 'web:1', router('web', 'a'));
     expect((await linesAfter(command)).slice(1)).toEqual([expect.stringContaining(`warn ${warning}`)]);
+  });
+
+  it.each([
+    ['8080', true],
+    ['', false],
+    ['8080-8089', false],
+  ])('warn of a changed port that was published as "%s": %s', async (HostPort, warns) => {
+    first.change('web', { HostConfig: { PortBindings: { '80/tcp': [{ HostPort }] } } });
+    const lines = await linesAfter(() => first.ship('web', 'web:2', { ports: { '80/tcp': 8081 } }));
+    expect(lines.join().includes('The port of web has changed')).toBe(warns);
   });
 
   it.each([

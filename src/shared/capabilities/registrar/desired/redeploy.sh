@@ -41,9 +41,10 @@ relay() {
 }
 
 # The turn must last as long as the command, so SIGTERM does not end this program meanwhile. Unlike an ignored signal, a trapped one
-# is not inherited by the command. A registrar that wants the command's process ID says so after "run".
+# is not inherited by the command. The turn also outlasts the reader of its output, such as a canceled job's SSH client.
+# A registrar that wants the command's process ID says so after "run".
 run_command() {
-  trap : TERM
+  trap : TERM PIPE
   (
     [ -z "$raftyard_text" ] || tell started "$BASHPID"
     exec -- "$@" {raftyard_from}<&- {raftyard_to}>&- {raftyard_alive}>&-
