@@ -188,6 +188,21 @@ it('is no problem for status, and puts the instance back when the program is kil
   await on('docker03', 'test ! -e /tmp/never');
 });
 
+// This comes before the cases that keep stopping the other hosts' containers, which `doctor` reports as flapping.
+more.it('is no problem while the new instance starts, and no change in a plan', async () => {
+  const id = await started('--wait 0 web ship web 8087 broken', 'to pass');
+  await eventually(() => consul('docker03', 'agent/checks')).toContain('404');
+  for (const command of ['status', 'doctor']) {
+    const { code, text } = await computer.unlocked(command, computer.file);
+    expect(code, text).toBe(0);
+  }
+  expect((await computer.unlocked('lookup', computer.file, 'web')).text).not.toContain('raftyard-redeploy');
+  expect(await changesLeft(topology, secrets)).toBe(0);
+  await on('docker03', `kill ${id}`);
+  await eventually(async () => (await computer.unlocked('status', computer.file)).code).toBe(1);
+  expect((await redeploy('docker03', 'web ship web 8087 fix')).code).toBe(0);
+});
+
 it('keeps its turn after SIGTERM, and tells a second run how to end its command', async () => {
   const id = await started('--wait 0 web sleep 600', 'Running the command');
   await eventually(() => consul('docker01', 'health/service/web')).toContain('command-pid');
@@ -300,20 +315,6 @@ more.it(
     await settled();
   },
 );
-
-more.it('is no problem while the new instance starts, and no change in a plan', async () => {
-  const id = await started('--wait 0 web ship web 8087 broken', 'to pass');
-  await eventually(() => consul('docker03', 'agent/checks')).toContain('404');
-  for (const command of ['status', 'doctor']) {
-    const { code, text } = await computer.unlocked(command, computer.file);
-    expect(code, text).toBe(0);
-  }
-  expect((await computer.unlocked('lookup', computer.file, 'web')).text).not.toContain('raftyard-redeploy');
-  expect(await changesLeft(topology, secrets)).toBe(0);
-  await on('docker03', `kill ${id}`);
-  await eventually(async () => (await computer.unlocked('status', computer.file)).code).toBe(1);
-  expect((await redeploy('docker03', 'web ship web 8087 fix')).code).toBe(0);
-});
 
 more.it('puts the old instance back after a command that changes nothing or fails', async () => {
   expect(await redeploy('docker03', 'web true')).toMatchObject({
