@@ -9,7 +9,7 @@ import type { PrivatePortFacts, Tunnel } from '../../../src/shared/plan/capabili
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, planApply } from '../../../src/shared/plan/index.js';
 import { requestOf } from '../../../src/shared/plan/request/index.js';
-import { issuesToShow } from '../../../src/shared/plan/request/notes.js';
+import { groupIssues, issuesToShow } from '../../../src/shared/plan/request/notes.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
 import { readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
@@ -341,21 +341,31 @@ describe('in a plan', () => {
 
     it('are confirmed once for all hosts, with the containers of each', () => {
       const facts = on('docker02', applied(REDIS), applied({ published: [] }));
-      expect([...new Set(messagesOf(planApply(admitting(backup), facts), 'private-from'))]).toEqual([
+      const plan = planApply(admitting(backup), facts);
+      expect([...new Set(messagesOf(plan, 'private-from'))]).toEqual([
         'These machines outside the cluster gain access: 192.0.2.50 at port 6379, which leads to redis (6379) on docker02',
       ]);
+      expect(groupIssues(plan.issues.filter(({ code }) => code === 'private-from'))).toHaveLength(1);
+    });
+
+    it('say that a port which was open closes for all others', () => {
+      const [message] = messagesOf(
+        planApply(admitting(backup), withGuard(deployed(open), REDIS)),
+        'private-from',
+      );
+      expect(message).toMatch(/redis \(6379\), and closes for all other machines$/);
     });
 
     // biome-ignore format: one case per line
     it.each<[string, Partial<PrivatePortFacts>, string[]]>([
       ['not where nothing listens', { published: [] }, []],
-      ['where a container listens', REDIS, ['which leads to redis (6379)']],
+      ['where a container listens', REDIS, ['which leads to redis (6379), and closes for all other machines']],
       ['where the containers are unknown', {}, ['where it is unknown what listens']],
       ['where the sockets are unknown', { published: [], listenersUnread: true }, ['where it is unknown what listens']],
     ])('are asked about again on a new host: %s', (_, found, endings) => {
       const facts = on('docker03', withGuard(deployed(open), found), having(backup));
       const messages = messagesOf(planApply(admitting(backup), facts), 'private-from');
-      expect(messages.map((message) => message.split(', ').at(-1))).toEqual(endings);
+      expect(messages.map((message) => message.split('at port 6379, ').at(-1))).toEqual(endings);
     });
 
     it('name the containers that an address no longer reaches', () => {

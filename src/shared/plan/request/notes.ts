@@ -38,6 +38,7 @@ const ONE_MATTER: ReadonlySet<string> = new Set<PlanIssue['code']>([
   'adoption-settings',
   'at-next-re-creation',
   'engine-restart',
+  'private-from',
 ]);
 
 const matterOf = (issue: ShownIssue): string =>

@@ -69,6 +69,9 @@ function usersAmong(hosts: readonly ReachableFacts[], port: string): Text[] {
 
 function openingText(hosts: readonly ReachableFacts[], { port, from }: Opening): Message {
   const users = usersAmong(hosts, port);
+  const isOpenNow = hosts.some((facts) => subtractPorts([port], installedOn(facts)?.ports ?? []).length > 0);
+  if (users.length > 0 && isOpenNow)
+    return msg`${from} at port ${port}, which leads to ${users}, and closes for all other machines`;
   if (users.length > 0) return msg`${from} at port ${port}, which leads to ${users}`;
   return hosts.every(knowsUsers)
     ? msg`${from} at port ${port}, where nothing listens yet`
