@@ -30,6 +30,7 @@ import {
   type MouseEvent,
   memo,
   useMemo,
+  useRef,
   useState,
 } from 'react';
 import { msg, plural } from '../../../../shared/text/index.js';
@@ -90,6 +91,8 @@ export function Canvas({ tools }: { readonly tools: boolean }) {
   const graph = useGraph();
   const { nodes, onNodesChange } = useFlowNodes(graph.nodes);
   const edges = useMemo(() => [...graph.edges], [graph.edges]);
+  // The first click of a double click can open the inspector, which moves the card from under the pointer.
+  const firstClicked = useRef<FlowNode | null>(null);
   const { crowded, elements, painted, handlers } = useDetail(nodes, graph.edges);
   const [menu, setMenu] = useState<MenuPosition | null>(null);
   const flow = useReactFlow<FlowNode>();
@@ -143,6 +146,10 @@ export function Canvas({ tools }: { readonly tools: boolean }) {
       onDragOver={onDragOver}
       onDragLeave={() => setTarget(null)}
       onKeyDown={onKeyDown}
+      onClickCapture={({ detail }) => {
+        if (detail === 1) firstClicked.current = null;
+      }}
+      onDoubleClick={() => firstClicked.current && editNode(firstClicked.current)}
       {...handlers}
       data-testid="canvas"
     >
@@ -157,8 +164,10 @@ export function Canvas({ tools }: { readonly tools: boolean }) {
           onNodeDragStop={() => setTarget(null)}
           onSelectionDrag={onDragOfNodes}
           onSelectionDragStop={() => setTarget(null)}
-          onNodeClick={showDetails}
-          onNodeDoubleClick={(_, node) => editNode(node)}
+          onNodeClick={(event, node) => {
+            if (event.detail === 1) firstClicked.current = node;
+            showDetails(event, node);
+          }}
           onNodeContextMenu={openMenu}
           onSelectionContextMenu={(event, selected) => openMenu(event, selected[0] ?? null)}
           onPaneContextMenu={(event) => openMenu(event, null)}
