@@ -191,6 +191,9 @@ more.describe('a secured cluster', { timeout: 300_000 }, () => {
       );
     const before = await started();
     await keys.tabTo(card);
+    // The graph of a deployed cluster opens without the inspector, which selecting a card brings back.
+    await part('toggle-inspector').getByText('Cluster settings').waitFor();
+    await page.keyboard.press('Space');
     await page.keyboard.press('Shift+F10');
     await keys.isIn(page.getByRole('menu'));
     await page.keyboard.press('ArrowDown');

@@ -41,7 +41,7 @@ import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
 import { isNarrow } from '../panels.js';
 import styles from '../topology.module.css';
-import { drop } from './actions.js';
+import { drop, unfoldDetails } from './actions.js';
 import { ContextMenu, type MenuPosition, openMenuByKey } from './ContextMenu.js';
 import { areaSummary, servicesSummary } from './card/card-text.js';
 import { NodeCard } from './card/NodeCard.js';
@@ -134,7 +134,9 @@ export function Canvas({ tools }: { readonly tools: boolean }) {
   const onKeyDown = (event: KeyboardEvent): void => {
     // React also bubbles key events from the menus' portals; those are handled by the menus.
     if (!event.currentTarget.contains(event.target as Node)) return;
+    const isOnItem = event.target instanceof Element && event.target.matches('.react-flow__node');
     if (event.key === 'Escape') select([]);
+    else if (event.key === ' ' && isOnItem) unfoldDetails();
     else openMenuByKey(event);
   };
   return (

@@ -23,7 +23,7 @@ import { addToLayout, currentAreas, doc, idOf, place, useCanvas } from './state.
 const ui = () => useUi.getState();
 
 /** A deployed cluster's graph opens without the inspector. In a narrow window it would cover the item. */
-function unfoldDetails(): void {
+export function unfoldDetails(): void {
   if (!isNarrow()) useUi.setState({ inspectorOpen: true });
 }
 
