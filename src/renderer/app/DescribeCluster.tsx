@@ -1,4 +1,4 @@
-import type { Health } from '../../shared/live/headline.js';
+import type { Health } from '../../shared/doctor/headline.js';
 import { clusterPresence, hasMembers } from '../../shared/live/index.js';
 import { msg } from '../../shared/text/index.js';
 import { useSay, useTime } from '../i18n/index.js';

@@ -32,7 +32,8 @@ export function useClusterWorkloads(isAsked = false): readonly HostWorkloads[] {
   const readsHosts = topology !== undefined && (isAsked || topology.registerContainers !== undefined);
   const listings = useContainersOf(readsHosts ? hostsOf(topology) : NONE);
   return useMemo(() => {
-    last = clusterWorkloads({ topology, liveState, watching, listings }, last);
+    const nodes = topology === undefined ? [] : allNodes(topology);
+    last = clusterWorkloads({ nodes, liveState, watching, listings }, last);
     return last;
   }, [topology, liveState, watching, listings]);
 }

@@ -2,7 +2,7 @@
 
 import type { SeenContainers } from '../../shared/capabilities/registrar/live/crashes.js';
 import { crashCount } from '../../shared/capabilities/registrar/live/workloads.js';
-import { type Health, headlineOf } from '../../shared/live/headline.js';
+import { type Health, headlineOf } from '../../shared/doctor/headline.js';
 import type { LastObservation } from '../../shared/live/index.js';
 import { msg } from '../../shared/text/index.js';
 import { type Say, useSay, useTime } from '../i18n/index.js';

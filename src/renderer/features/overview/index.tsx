@@ -1,6 +1,6 @@
 import { CircleAlert, CircleCheck, CircleDashed, History, TriangleAlert } from 'lucide-react';
 import { useState } from 'react';
-import type { Health } from '../../../shared/live/headline.js';
+import type { Health } from '../../../shared/doctor/headline.js';
 import type { Outline } from '../../../shared/live/outline.js';
 import { isLackOfSnapshots } from '../../../shared/live/rules/backups.js';
 import { dateTimeText, msg, plural, serversIn } from '../../../shared/text/index.js';

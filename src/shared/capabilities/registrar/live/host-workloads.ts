@@ -1,9 +1,8 @@
 /** What runs on each host of a cluster. Pure. */
 import type { LiveState } from '../../../live/index.js';
 import { oncePer } from '../../../memo.js';
-import { allNodes, type Topology } from '../../../topology/index.js';
 import type { SeenContainers } from './crashes.js';
-import { catalogState, type Workload, workloadsOf } from './workloads.js';
+import { catalogState, type Sources, type Workload, workloadsOf } from './workloads.js';
 
 export type Listing = SeenContainers | 'failed';
 
@@ -17,8 +16,15 @@ export interface HostWorkloads {
   readonly workloads: readonly Workload[];
 }
 
+/** A node of the document. */
+interface PlacedNode {
+  readonly datacenter: { readonly name: string };
+  readonly node: { readonly name: string; readonly services?: Sources['declared'] | undefined };
+  readonly host: { readonly name: string; readonly advertise: string };
+}
+
 interface Readings {
-  readonly topology: Topology | undefined;
+  readonly nodes: readonly PlacedNode[];
   readonly liveState: LiveState | null;
   readonly watching: boolean;
   readonly listings: ReadonlyMap<string, Listing>;
@@ -33,11 +39,11 @@ const fingerprintOf = oncePer((host: HostWorkloads): string =>
 
 /** Returns the workloads of every host. A host that has not changed since `last` keeps its identity, and so does the list. */
 export function clusterWorkloads(
-  { topology, liveState, watching, listings }: Readings,
+  { nodes, liveState, watching, listings }: Readings,
   last: readonly HostWorkloads[],
 ): readonly HostWorkloads[] {
   const before = new Map(last.map((host) => [host.host, host]));
-  const hosts = (topology === undefined ? NONE : allNodes(topology)).map(({ datacenter, node, host }) => {
+  const hosts = nodes.map(({ datacenter, node, host }) => {
     const place = { node: node.name, datacenter: datacenter.name };
     const listing = listings.get(host.name);
     const workloads = workloadsOf({

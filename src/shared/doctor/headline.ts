@@ -1,11 +1,12 @@
 /** The cluster's health in a few words, for the top bar and the Overview. Pure. */
-import type { ProblemRow, ProblemRows } from '../doctor/overview.js';
+
+import { serviceKey } from '../live/names/key.js';
+import { isUnread } from '../live/outline.js';
+import { clusterPresence, hasMembers, type LastObservation } from '../live/presence.js';
+import { isHealthUnknown } from '../live/status.js';
+import type { LiveProblemCode } from '../live/types.js';
 import { type Message, msg, namesOr, plural, type Text } from '../text/index.js';
-import { serviceKey } from './names/key.js';
-import { isUnread } from './outline.js';
-import { clusterPresence, hasMembers, type LastObservation } from './presence.js';
-import { isHealthUnknown } from './status.js';
-import type { LiveProblemCode } from './types.js';
+import type { ProblemRow, ProblemRows } from './overview.js';
 
 export interface Health {
   readonly tone: 'good' | 'warn' | 'bad' | 'muted' | 'accent';
