@@ -197,6 +197,7 @@ it('notifies about a dead server with no window open, and a click opens the prob
 it('quits on request, including after a prompt about unsaved changes', async ({ app }) => {
   const page = await app.electron.firstWindow();
   await app.menu('view-topology');
+  await page.getByRole('button', { name: 'Cluster settings' }).click();
   await page.getByRole('combobox', { name: 'Label' }).fill('staging');
   await page.getByTestId('label').getByText('staging').waitFor();
   // Requests arrive in order: after this one, the main process knows of the edit.
