@@ -57,9 +57,10 @@ it('reports two stopped servers as one problem, whose button ends the outage', a
   expect(await errors.count()).toBe(0);
 });
 
-it('backs up and stays connected while the document has errors', async ({ app, page, main }) => {
+it('backs up and stays connected while the document has errors', async ({ app, page, main, inspector }) => {
   await main.show('Topology');
   await page.locator('.react-flow__pane').click({ position: { x: 8, y: 8 } });
+  await inspector.unfold();
   await page.getByRole('textbox', { name: 'Name', exact: true }).fill('-shop');
   await main.show('Snapshots');
   await page.getByTestId('document-notice').getByText('The document has errors').waitFor();

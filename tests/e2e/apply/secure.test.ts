@@ -154,10 +154,11 @@ describe('a cluster that is secured by one switch', () => {
     await page.getByTestId('kv-value').getByText('with a token').waitFor();
   });
 
-  it('gets a new management token on request and stays healthy', async ({ page, main, plan }) => {
+  it('gets a new management token on request and stays healthy', async ({ page, main, plan, inspector }) => {
     const old = await kept('acl-management');
     await main.show('Topology');
     await page.locator('.react-flow__pane').click({ position: { x: 8, y: 8 } });
+    await inspector.open('security');
     await page.getByTestId('reset-acl').click();
     await plan.counts.waitFor({ timeout: 60_000 });
     expect(await plan.apply()).toBe('done');

@@ -17,10 +17,15 @@ export type Section =
 
 /** The panel beside the canvas. */
 export class InspectorPage extends Screen {
-  /** Opens a section of the cluster's settings, or of a deployed machine's. */
-  async open(section: Section): Promise<void> {
+  /** Shows the panel, which the graph of a deployed cluster opens without. */
+  async unfold(): Promise<void> {
     const toggle = this.page.getByTestId('toggle-inspector');
     if ((await toggle.getAttribute('aria-expanded')) === 'false') await toggle.click();
+  }
+
+  /** Opens a section of the cluster's settings, or of a deployed machine's. */
+  async open(section: Section): Promise<void> {
+    await this.unfold();
     const group = this.page.getByTestId(`section-${section}`);
     await group.waitFor({ state: 'attached' });
     if (!(await group.isVisible()))

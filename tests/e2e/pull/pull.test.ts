@@ -47,11 +47,12 @@ it('a plan that undoes a colleague’s change offers to overwrite it or to pull 
   await page.getByTestId('hint-pull').waitFor({ state: 'detached' });
 });
 
-it('a conflict is resolved in the review', async ({ page, main, file, app }) => {
+it('a conflict is resolved in the review', async ({ page, main, file, app, inspector }) => {
   const theirs = join(file.folder, 'theirs.raftyard');
   writeFileSync(theirs, readFileSync(theirs, 'utf8').replace('name: shop', 'name: store'));
   expect((await raftyard('apply', theirs, '--yes')).code).toBe(0);
   await main.show('Topology');
+  await inspector.unfold();
   await page.getByLabel('Name', { exact: true }).fill('market');
   await page.keyboard.press('Tab');
   await (await main.search('pull the applied')).first().click();

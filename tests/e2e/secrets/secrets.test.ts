@@ -71,8 +71,15 @@ describe('keys of a cluster', () => {
     await main.healthy();
   });
 
-  it('are saved to a recovery kit with its own passphrase', async ({ app, file, page, questions }) => {
+  it('are saved to a recovery kit with its own passphrase', async ({
+    app,
+    file,
+    page,
+    questions,
+    inspector,
+  }) => {
     const kit = join(file.folder, 'kit.json');
+    await inspector.open('security');
     await app.answerSaveDialog(kit);
     await page.getByTestId('save-kit').click();
     await questions.passphrase(KIT_PASSPHRASE, { isNew: true });
