@@ -6,7 +6,7 @@ import { selectRun } from './test-parts.mjs';
 import { filesLeftOut, TURNS } from './test-turns.mjs';
 
 /** Never raise this above 68. From then on, a new test must shorten or displace another. */
-export const BUDGET_MINUTES = 66;
+export const BUDGET_MINUTES = 62;
 
 /** What no file's time includes: the set-up, the first hosts, the rest of lint, the builds of packages, and idle lanes at the end of a part. */
 const OVERHEAD_MINUTES = 4;
