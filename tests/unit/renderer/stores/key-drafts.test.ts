@@ -1,4 +1,4 @@
-import { beforeEach, expect, it, vi } from 'vitest';
+import { afterAll, beforeEach, expect, it, vi } from 'vitest';
 import { useDocument } from '../../../../src/renderer/stores/document.js';
 import {
   hasKeyDrafts,
@@ -96,3 +96,6 @@ it('redoes an edit under the new name of its key, and never in another cluster',
   answer(A, 'same', 1);
   expect(stepDraft('redo', 'dc1')).toBeUndefined();
 });
+
+// Later test files share this store.
+afterAll(() => useLive.setState(useLive.getInitialState()));
