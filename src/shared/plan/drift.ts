@@ -16,8 +16,7 @@ import { ADOPTED_STAYS } from './host/issues.js';
 import type { IssueCode } from './issue-codes.js';
 import { blockingIssues, isOmission } from './plan.js';
 import { aclSeen, tokensUnread } from './security/seen.js';
-import { STEP_KINDS } from './step-kinds.js';
-import type { Plan, PlanIssue, Step } from './types.js';
+import type { Plan, PlanIssue, Step, StepKind } from './types.js';
 import { isUnread } from './unread.js';
 
 /** How a difference can be resolved: `apply` reverts it, `document` adopts it, `hand` requires manual work on the host. */
@@ -199,6 +198,16 @@ const MISSING_SECRET_CODES: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'other-tokens',
 ]);
 
+/** Steps that are planned alike with and without the secrets. Any other may only follow from a secret file that could not be compared. */
+const CERTAIN_WITHOUT_SECRETS: ReadonlySet<StepKind> = new Set<StepKind>([
+  'container-run',
+  'container-start',
+  'volume-create',
+  'firewall-open',
+  'firewall-close',
+  'api-guard',
+]);
+
 /** Returns the names of the options that differ between two commands; never their values, which may include a key. */
 function optionsApart(have: readonly string[], want: readonly string[]): readonly string[] {
   const all = [have, want].map((command) => parseAgentCommand(command));
@@ -367,7 +376,7 @@ export function driftOf(
   const found: Found[] = [...unknownVoters(topology, facts, plan)];
   const blind = plan.issues.some(({ code }) => MISSING_SECRET_CODES.has(code));
   for (const step of plan.steps) {
-    if (blind && STEP_KINDS[step.action.kind].needsSecrets) continue;
+    if (blind && !CERTAIN_WITHOUT_SECRETS.has(step.action.kind)) continue;
     const difference = differenceOf(step, plan, facts);
     if (difference === null) continue;
     const clusterWide = step.action.kind === 'acl-tokens' || ['access', 'keyring'].includes(difference.cause);

@@ -1,3 +1,5 @@
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import type { ContainerFacts, Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
@@ -9,8 +11,11 @@ import {
   planApply,
 } from '../../../src/shared/plan/index.js';
 import { msg, renderMessages } from '../../../src/shared/text/index.js';
+import { isSecured } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { changed } from '../capabilities/registrar/fixture.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
+import { FIXTURES, recordedCluster } from './recorded.js';
 import { applied, at, KNOWN, secured } from './secured.js';
 
 const topology = threeServers();
@@ -142,5 +147,42 @@ describe('drift', () => {
     const none = { rotate: false, digest: () => undefined };
     expect(seen(none)).toMatchObject({ state: 'unknown', groups: [] });
     expect(seen(undefined)).toMatchObject({ state: 'unknown', groups: [] });
+  });
+});
+
+describe.each([
+  ['a locked vault', {}],
+  ['an empty vault', { secrets: { rotate: false, digest: () => undefined } }],
+])('drift with %s', (_name, options) => {
+  const releases = join(FIXTURES, 'deployed-by');
+  const clusters = readdirSync(releases)
+    .flatMap((commit) =>
+      readdirSync(join(releases, commit)).map((file) => ({
+        name: `${commit}/${file}`,
+        ...recordedCluster(file.replace('.json', ''), 'unchanged', commit),
+      })),
+    )
+    .filter(({ name, topology }) => isSecured(topology.secure) && !name.endsWith('/imported.json'));
+
+  it.each(clusters)('finds no more than with the secrets in $name', (cluster) => {
+    const { topology, facts } = cluster;
+    const known = driftOf(topology, facts, planApply(topology, facts, cluster.options));
+    const blind = driftOf(topology, facts, planApply(topology, facts, options));
+    expect(blind.state).not.toBe('none');
+    expect(Object.values(optionText(known)).flat()).toEqual(
+      expect.arrayContaining(Object.values(optionText(blind)).flat()),
+    );
+  });
+
+  it('still shows an agent that is stopped', () => {
+    const { topology, facts } = recordedCluster('tls');
+    const stopped = changed(facts, ({ host, containers }) =>
+      host === 'docker02'
+        ? { containers: containers.map((one) => ({ ...one, running: false })), listeners: [] }
+        : {},
+    );
+    expect(optionText(driftOf(topology, stopped, planApply(topology, stopped, options)))).toEqual({
+      missing: ['node2: consul02 is stopped'],
+    });
   });
 });
