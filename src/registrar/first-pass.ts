@@ -20,6 +20,10 @@ const startsSlowly = ({ Checks }: ServiceDefinition): boolean =>
       Status === 'critical' && (durationMs(Interval) ?? 0) > SHORT_INTERVAL_MS,
   );
 
+/** Such a check would keep the result from before a restart of its container through several failures. */
+const toleratesFailures = ({ Checks }: ServiceDefinition): boolean =>
+  Checks.some(({ FailuresBeforeCritical = 1 }) => FailuresBeforeCritical > 1);
+
 export const withShortInterval = (service: ServiceDefinition): ServiceDefinition => ({
   ...service,
   Checks: service.Checks.map((check) =>
@@ -73,7 +77,8 @@ export class FirstPasses {
     const holders = new Map(agent.services.map(({ ID, Meta }) => [ID, containerOfService(Meta)]));
     const checks = new Map(agent.checks.map((check) => [check.CheckID, check]));
     const runs = new Map<string, Run>();
-    for (const { ID, Meta } of wanted.filter(startsSlowly)) {
+    for (const service of wanted.filter((one) => startsSlowly(one) || toleratesFailures(one))) {
+      const { ID, Meta } = service;
       const container = containerOfService(Meta) ?? '';
       const startedAt = starts.get(container) ?? '';
       const key = `${container} ${startedAt}`;
@@ -92,7 +97,8 @@ export class FirstPasses {
       }
       run.wasHealthy = check !== undefined && !run.isOutdated && check.Status !== 'critical';
       // Before 1.6.0, Consul limits a check's timeout to its interval, which would fail a slow check. Those versions report no type.
-      if (run.wasHealthy || (check !== undefined && check.Type === undefined)) run.shortUntil = 0;
+      const limitsTimeout = check !== undefined && check.Type === undefined;
+      if (run.wasHealthy || limitsTimeout || !startsSlowly(service)) run.shortUntil = 0;
       runs.set(ID, run);
     }
     this.#runs = runs;

@@ -8,6 +8,7 @@ import type { InspectedContainer, ServiceDefinition } from '../shared/capabiliti
 import { withWholeOutput } from './check-output.js';
 import { withShortInterval } from './first-pass.js';
 import { readInterfaces } from './interfaces.js';
+import type { UnknownFields } from './unknown-fields.js';
 
 const isBridged = (address: string): boolean => isOnLocalBridge(address, readInterfaces());
 
@@ -50,6 +51,12 @@ export class Mapper {
   withWholeOutput(service: ServiceDefinition, output: string | undefined): ServiceDefinition {
     const fitted = withWholeOutput(service, output);
     return fitted === service ? service : withRevision(fitted, this.settings.token);
+  }
+
+  /** Returns a service without the fields that the agent refuses. Its revision differs, so an upgraded agent gets them. */
+  withKnownFields(service: ServiceDefinition, unknown: UnknownFields): ServiceDefinition {
+    const known = unknown.removeFrom(service);
+    return known === service ? service : withRevision(known, this.settings.token);
   }
 
   /** Returns a service with the short interval. Its revision differs, which tells a later pass which interval the agent has. */

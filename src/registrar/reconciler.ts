@@ -19,6 +19,7 @@ import { HttpError } from './http.js';
 import { Mapper } from './mapper.js';
 import type { Hold } from './redeploy/hold.js';
 import { type Instance, instancesOf } from './redeploy/instances.js';
+import { UnknownFields } from './unknown-fields.js';
 
 /** How long a pass waits for inspections. One that takes longer starts another pass. */
 const INSPECTION_WAIT_MS = 50;
@@ -44,10 +45,14 @@ interface Refusal {
   readonly retryAt: number;
 }
 
+/** `denied`: the token was not allowed to make the change. */
+type WriteResult = 'written' | 'unknown-field' | 'denied' | 'refused';
+
 const keyOf = ({ kind, container, id }: Change): string => `${kind} ${container} ${id}`;
 
 export class Reconciler {
   readonly #firstPasses = new FirstPasses();
+  readonly #unknownFields = new UnknownFields();
   #mapper: Mapper | undefined;
   #refusals = new Map<string, Refusal>();
   /** When each health check was last updated, by {@link keyOf}. */
@@ -70,6 +75,7 @@ export class Reconciler {
   /** Clears the cached agent state, since the agent may have restarted or the token may have changed. */
   reset(): void {
     this.#refusals.clear();
+    this.#unknownFields.forget();
     this.#catalogDueAt = 0;
   }
 
@@ -93,7 +99,9 @@ export class Reconciler {
     const claims = holds.flatMap((hold) => hold.claims(defined, settings.address));
     const { waiting, outdated } = this.#firstPasses.update(services, view.running, state, Date.now());
     const outputs = new Map(state.checks.map(({ CheckID, Output }) => [CheckID, Output]));
-    const fitted = services.map((one) => mapper.withWholeOutput(one, outputs.get(labelCheckId(one.ID))));
+    const fitted = services
+      .map((one) => mapper.withKnownFields(one, this.#unknownFields))
+      .map((one) => mapper.withWholeOutput(one, outputs.get(labelCheckId(one.ID))));
     const wanted = fitted.map((one) => (waiting.has(one.ID) ? mapper.withShortInterval(one) : one));
     const found = differences(
       [...claims.map((claim) => mapper.revised(claim)), ...wanted],
@@ -106,10 +114,12 @@ export class Reconciler {
     const deadline = performance.now() + WRITING_MS;
     let tried = 0;
     for (const change of writes) {
+      const result = await this.#write(change, agent);
+      // The next pass, which starts at once, leaves out the field.
+      if (result === 'unknown-field') break;
       tried++;
-      const isAllowed = await this.#write(change, agent);
       // An agent that cannot resolve the token hides all services. Read again before trusting that an ID is free.
-      if (!isAllowed || this.#isInterrupted || performance.now() > deadline) break;
+      if (result === 'denied' || this.#isInterrupted || performance.now() > deadline) break;
     }
     const isComplete = tried === writes.length;
     if (isComplete)
@@ -157,8 +167,7 @@ export class Reconciler {
     return this.#critical.has(labelCheckId(service.ID)) ? startingCritical(service) : service;
   }
 
-  /** Returns false if the token was not allowed to make the change. */
-  async #write(change: Change, agent: AgentApi): Promise<boolean> {
+  async #write(change: Change, agent: AgentApi): Promise<WriteResult> {
     const key = keyOf(change);
     try {
       if (change.kind === 'health') {
@@ -174,15 +183,20 @@ export class Reconciler {
         this.log(`deregistered ${change.id}`);
       }
       this.#refusals.delete(key);
-      return true;
+      return 'written';
     } catch (error) {
       if (!(error instanceof HttpError)) throw error;
+      const field = this.#unknownFields.learnFrom(error);
+      if (field !== undefined) {
+        this.log(`this version of Consul does not know ${field}, so checks are registered without it`);
+        return 'unknown-field';
+      }
       const last = this.#refusals.get(key);
       const delay = Math.min(last === undefined ? FIRST_RETRY_MS : last.delay * 2, PASS_INTERVAL_MS);
       this.#refusals.set(key, { change, detail: error.message, delay, retryAt: performance.now() + delay });
       if (last?.detail !== error.message)
         this.log(`Consul refused a change of ${change.id}: ${error.message}`);
-      return error.status !== 403;
+      return error.status === 403 ? 'denied' : 'refused';
     }
   }
 

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { checkRemedy } from '../../../src/shared/capabilities/registrar/labels/check-remedy.js';
 import { mapContainers } from '../../../src/shared/capabilities/registrar/labels/mapping.js';
 import { reasonMessage } from '../../../src/shared/capabilities/registrar/labels/messages.js';
 import type {
@@ -302,6 +303,79 @@ describe('checks', () => {
     expect(web({}, { health }).services[0]?.Checks).toEqual([
       { CheckID: 'docker-health:n1:app:80', Name: 'Docker HEALTHCHECK', TTL: '60m', Status },
     ]);
+  });
+});
+
+describe('the host of an HTTP check', () => {
+  const withHost = (host: string) => web({ SERVICE_CHECK_HTTP: '/', SERVICE_CHECK_HTTP_HOST: host });
+
+  it('is sent as a proxy would, for its port alone, and is the TLS server name without its port', () => {
+    const labels = {
+      SERVICE_80_CHECK_HTTP: '/up',
+      SERVICE_443_CHECK_HTTPS: '/up',
+      SERVICE_443_CHECK_HTTP_HOST: 'shop.example:8443',
+    };
+    const [plain, secure] = web(labels, { ports: TWO_PORTS }).services.map(({ Checks }) => Checks[0]);
+    expect(plain).toEqual(web({ SERVICE_CHECK_HTTP: '/up' }).services[0]?.Checks[0]);
+    expect(secure).toMatchObject({
+      HTTP: 'https://10.0.0.1:8443/up',
+      Header: { Host: ['shop.example:8443'], 'X-Forwarded-Proto': ['https'] },
+      DisableRedirects: true,
+      TLSServerName: 'shop.example',
+    });
+  });
+
+  it.each(['shop', 'Shop.Example', 'xn--fsqu00a.example:65535', '3.example'])('may be %s', (host) => {
+    const check = withHost(host).services[0]?.Checks[0];
+    expect([check?.Header?.['Host'], check?.TLSServerName]).toEqual([[host], undefined]);
+  });
+
+  it.each([
+    ...['https://shop.example', 'shop.example/', 'user@shop.example', '*.example', '.example', 'a..b', '-a'],
+    ...['a.example,b.example', '"shop.example"', ' shop.example', 'shop.example\n', 'a\r\nX-Other: 1'],
+    ...['例子.example', 'shop.example：80', ':80', 'shop:', 'shop:0', 'shop:65536', 'shop:80:80', '[::1]'],
+    ...['a'.repeat(64), `${'a.'.repeat(127)}a`],
+  ])('must not be %j', (host) => {
+    expect(withHost(host)).toMatchObject({
+      services: [],
+      reasons: [{ code: 'invalid-value', key: 'SERVICE_CHECK_HTTP_HOST', expected: 'host' }],
+    });
+  });
+
+  const REDIRECTED = 'Get "https://10.0.0.1:8080/": http: server gave HTTP response to HTTPS client';
+  const response = (status: string) => `HTTP GET http://10.0.0.1:8080/: ${status} Output: >`;
+
+  it.each([
+    [response('400 Bad Request'), {}, 'set-host'],
+    [response('421 Misdirected Request'), { isHttps: true }, 'set-host'],
+    [REDIRECTED, {}, 'set-host'],
+    [response('400 Bad Request'), { hasHost: true }, undefined],
+    [response('302 Found'), { hasHost: true }, 'change-path'],
+    [REDIRECTED, { hasHost: true }, 'change-path'],
+    [REDIRECTED, { isHttps: true }, undefined],
+    [response('500 400'), {}, undefined],
+    ['Get "http://10.0.0.1:8080/?to=https://a": EOF', {}, undefined],
+  ])('gives the output %s of a check with %o the remedy %s', (output, form, remedy) => {
+    expect(checkRemedy(output, { isHttps: false, hasHost: false, ...form })).toBe(remedy);
+  });
+});
+
+describe('the failures before a check is critical', () => {
+  const KEY = 'SERVICE_CHECK_FAILURES_BEFORE_CRITICAL';
+
+  it.each(['HTTP', 'HTTPS', 'TCP', 'GRPC'])('apply to %s, without a warning before', (type) => {
+    const { services } = web({ [`SERVICE_CHECK_${type}`]: '/', [KEY]: '10' }, { health: 'healthy' });
+    const [own, mirror] = services[0]?.Checks ?? [];
+    expect(own).toMatchObject({ FailuresBeforeWarning: 10, FailuresBeforeCritical: 10 });
+    expect(own).not.toHaveProperty('Status');
+    expect(mirror).not.toHaveProperty('FailuresBeforeCritical');
+  });
+
+  it.each(['0', '11', '-1', '2.0', '1e1', '0x2', '3 ', '3s', '３', 'true'])('must not be %j', (count) => {
+    expect(web({ SERVICE_CHECK_TCP: '1', [KEY]: count })).toMatchObject({
+      services: [],
+      reasons: [{ code: 'invalid-value', key: KEY, expected: 'failures' }],
+    });
   });
 });
 

@@ -57,6 +57,8 @@ describe('SERVICE_* settings', () => {
   it.each<[string, InspectedContainer]>([
     ['without a check', web({ SERVICE_CHECK_INTERVAL: '5s' })],
     ['SERVICE_CHECK_TCP has no effect', web({ SERVICE_CHECK_HTTP: '/', SERVICE_CHECK_TCP: '1' })],
+    ['here TCP', web({ SERVICE_CHECK_TCP: '1', SERVICE_CHECK_HTTP_HOST: 'shop.example' })],
+    ['here TTL', web({ SERVICE_CHECK_TTL: '1m', SERVICE_CHECK_FAILURES_BEFORE_CRITICAL: '3' })],
     ['here HTTPS', web({ SERVICE_CHECK_HTTPS: '/', SERVICE_CHECK_HTTP_METHOD: 'HEAD' })],
     [
       'port 8080 has no service',

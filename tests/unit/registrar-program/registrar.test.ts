@@ -238,6 +238,37 @@ describe.skipIf(process.platform === 'win32')('the registrar', () => {
     expect(agent.checks.get('service:a')?.Status).toBe('critical');
   });
 
+  it('gives an older agent only the fields that it knows, and the others after its upgrade', async () => {
+    const NEWER = ['DisableRedirects', 'TLSServerName', 'FailuresBeforeWarning'];
+    const fields = () => Object.keys(agent.definitions.get('service:a') ?? {});
+    const restartAgent = async (unknownFields: string[]) => {
+      await agent.stop();
+      agent.unknownFields = unknownFields;
+      await agent.start();
+      await pass();
+    };
+    const labels = {
+      SERVICE_CHECK_HTTPS: '/',
+      SERVICE_CHECK_HTTP_HOST: 'shop.example',
+      SERVICE_CHECK_FAILURES_BEFORE_CRITICAL: '3',
+    };
+    agent.unknownFields = NEWER;
+    engine.put(web('a', { labels }));
+    engine.put(web('b', { labels: { SERVICE_CHECK_HTTP: '/' } }));
+    await start();
+    expect(fields()).toEqual(expect.arrayContaining(['Header', 'FailuresBeforeCritical']));
+    expect(status()).toMatchObject({ services: 2 });
+    expect(status()?.containers).toEqual({});
+
+    await restartAgent(NEWER);
+    expect([...agent.writes].sort()).toEqual(['register a', 'register b']);
+    await restartAgent(['FailuresBeforeWarning']);
+    expect(fields().filter((field) => NEWER.includes(field))).toEqual(['DisableRedirects', 'TLSServerName']);
+    await restartAgent([]);
+    expect(fields()).toEqual(expect.arrayContaining(NEWER));
+    expect(agent.writes.slice(2)).toEqual(['register a', 'register a']);
+  });
+
   describe('when a container exits', () => {
     const emit = (events: string) => {
       for (const [action = '', value] of events.split(', ').map((event) => event.split(' ')))
@@ -421,7 +452,19 @@ describe.skipIf(process.platform === 'win32')('the registrar', () => {
       expect(check()).toEqual(['10s', 'critical']);
     });
 
+    it('keeps no tolerated pass from before a restart, also at the shortest interval', async () => {
+      const labels = { SERVICE_CHECK_INTERVAL: '1s', SERVICE_CHECK_FAILURES_BEFORE_CRITICAL: '10' };
+      engine.put(checked(labels));
+      await start();
+      report('passing');
+      await pass();
+      minutesLater(1);
+      engine.put(checked(labels));
+      await eventually(check).toEqual(['1s', 'critical']);
+    });
+
     it.each([
+      [{ SERVICE_CHECK_FAILURES_BEFORE_CRITICAL: '3' }, ['1000ms', 'critical']],
       [{ SERVICE_CHECK_INITIAL_STATUS: 'critical' }, ['1000ms', 'critical']],
       [{ SERVICE_CHECK_INITIAL_STATUS: 'passing' }, ['10s', 'passing']],
       [{ SERVICE_CHECK_INITIAL_STATUS: 'warning' }, ['10s', 'warning']],

@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { AgentCheck, AgentService } from '../../../src/registrar/agent.js';
 import type {
+  CheckDefinition,
   InspectedContainer,
   ServiceDefinition,
 } from '../../../src/shared/capabilities/registrar/labels/types.js';
@@ -85,6 +86,10 @@ export class FakeAgent {
   readonly tokens = new Map<string, unknown>();
   /** The interval that each check was last registered with. */
   readonly intervals = new Map<string, string | undefined>();
+  /** The definition that each check was last registered with. */
+  readonly definitions = new Map<string, CheckDefinition>();
+  /** The fields of a check that it refuses, in the words of Consul 1.8.7. */
+  unknownFields: readonly string[] = [];
   /** Every accepted write, such as `register n1:a:80`. */
   readonly writes: string[] = [];
   readonly deniedNames = new Set<string>();
@@ -125,11 +130,15 @@ export class FakeAgent {
       this.writes.push(`catalog ${JSON.parse(body).ServiceID}`);
     } else if (path === 'agent/service/register') {
       const { Name, Checks, ...service }: ServiceDefinition = JSON.parse(body);
+      const unknown = Checks.flatMap(Object.keys).find((field) => this.unknownFields.includes(field));
+      if (unknown !== undefined) return [400, `Request decode failed: json: unknown field "${unknown}"`];
       if (this.deniedNames.has(Name)) return [403, 'Permission denied'];
       this.services.set(service.ID, { ...service, Service: Name });
       this.tokens.set(service.ID, token);
       // Like Consul, it keeps the status of a check that it has.
-      for (const { CheckID, Interval, Status = 'critical' } of Checks) {
+      for (const definition of Checks) {
+        const { CheckID, Interval, Status = 'critical' } = definition;
+        this.definitions.set(CheckID, definition);
         const added = {
           CheckID,
           ServiceID: service.ID,

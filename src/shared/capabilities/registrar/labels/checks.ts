@@ -33,16 +33,28 @@ const isDuration = (text: string): boolean => (durationMs(text) ?? 0) > 0;
 const isPath = (text: string): boolean =>
   /^\/[^\s\p{Cc}]{0,2047}$/u.test(text) && !/%(?![\da-f]{2})/i.test(text);
 const isMethod = (text: string): boolean => /^[A-Za-z]{1,20}$/.test(text);
+const isFailureCount = (text: string): boolean => /^([1-9]|10)$/.test(text);
+
+const HOST_LABEL = /^[a-z\d]([a-z\d-]{0,61}[a-z\d])?$/i;
+const withoutPort = (host: string): string => host.replace(/:[1-9]\d*$/, '');
+
+function isHost(text: string): boolean {
+  const name = withoutPort(text);
+  const port = Number(text.slice(name.length + 1));
+  return name.length <= 253 && name.split('.').every((label) => HOST_LABEL.test(label)) && port <= 65_535;
+}
 
 const RULES: readonly (readonly [string, ValueKind, (text: string) => boolean])[] = [
   ['check_http', 'path', isPath],
   ['check_https', 'path', isPath],
   ['check_http_method', 'method', isMethod],
   ['check_https_method', 'method', isMethod],
+  ['check_http_host', 'host', isHost],
   ['check_ttl', 'duration', isDuration],
   ['check_interval', 'duration', isDuration],
   ['check_timeout', 'duration', isDuration],
   ['check_deregister_after', 'duration', isDuration],
+  ['check_failures_before_critical', 'failures', isFailureCount],
   ['check_initial_status', 'status', (text) => STATUSES.some((status) => status === text)],
 ];
 
@@ -64,6 +76,22 @@ export function checkProblem(settings: PortSettings): Reason | undefined {
 export const checkType = (settings: PortSettings): string | undefined =>
   ['http', 'https', 'ttl', 'tcp', 'grpc'].find((type) => settings.has(`check_${type}`));
 
+/**
+ * Returns the fields that make a check look like a visitor's request through a proxy. It follows no redirect, which would lead through
+ * that proxy to any instance.
+ */
+const asVisitor = (host: string, scheme: string): Partial<CheckDefinition> => ({
+  Header: { Host: [host], 'X-Forwarded-Proto': ['https'] },
+  DisableRedirects: true,
+  ...(scheme === 'https' ? { TLSServerName: withoutPort(host) } : {}),
+});
+
+/** Both thresholds are the same, so that a tolerated failure is no warning, which takes an instance from callers that ask for passing ones. */
+const tolerating = (failures: number): Partial<CheckDefinition> => ({
+  FailuresBeforeWarning: failures,
+  FailuresBeforeCritical: failures,
+});
+
 /** Returns the fields of the check of {@link checkType}. */
 function probe(
   settings: PortSettings,
@@ -77,9 +105,11 @@ function probe(
   // The kernel accepts connections for a hung process, so a TCP check would gain nothing.
   const fast = fastChecks && checkType(settings) !== 'tcp' ? FAST_CHECK : undefined;
   const timeout = value('timeout') ?? fast;
+  const failures = value('failures_before_critical');
   const timing = {
     Interval: value('interval') ?? fast ?? '10s',
     ...(timeout === undefined ? {} : { Timeout: timeout }),
+    ...(failures === undefined ? {} : tolerating(Number(failures))),
   };
   const verify = isOn('tls_skip_verify') ? { TLSSkipVerify: true } : {};
 
@@ -87,11 +117,13 @@ function probe(
     const path = value(scheme);
     if (path === undefined) continue;
     const method = value(`${scheme}_method`);
+    const host = value('http_host');
     return {
       Name: `${scheme.toUpperCase()} check`,
       HTTP: `${scheme}://${target}${path}`,
       ...(method === undefined ? {} : { Method: method.toUpperCase() }),
       ...(scheme === 'https' ? verify : {}),
+      ...(host === undefined ? {} : asVisitor(host, scheme)),
       ...(checkOutput ? {} : NO_BODY),
       ...timing,
     };

@@ -13,10 +13,12 @@ const CHECK_SETTINGS: ReadonlyMap<string, readonly string[]> = new Map([
   ...[...PROBES, 'ttl'].map((type): [string, string[]] => [`check_${type}`, [type]]),
   ['check_http_method', ['http']],
   ['check_https_method', ['https']],
+  ['check_http_host', ['http', 'https']],
   ['check_grpc_use_tls', ['grpc']],
   ['check_tls_skip_verify', ['https', 'grpc']],
   ['check_interval', PROBES],
   ['check_timeout', PROBES],
+  ['check_failures_before_critical', PROBES],
   ['check_initial_status', [...PROBES, 'ttl']],
   ['check_deregister_after', [...PROBES, 'ttl']],
 ]);

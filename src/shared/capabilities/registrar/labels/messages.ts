@@ -10,6 +10,8 @@ const EXPECTED: Readonly<Record<ValueKind, Message>> = {
   id: msg`an ID of up to 255 letters, digits and the characters _ . : @ + = -`,
   path: msg`a URL path such as /health`,
   method: msg`an HTTP method such as GET`,
+  host: msg`a host name with an optional port, such as shop.example or shop.example:8443`,
+  failures: msg`a whole number from 1 to 10`,
   duration: msg`a duration with a unit, such as 10s`,
   status: msg`passing, warning or critical`,
 };

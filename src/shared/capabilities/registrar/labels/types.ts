@@ -101,14 +101,19 @@ export interface CheckDefinition {
   readonly Notes?: string;
   readonly HTTP?: string;
   readonly Method?: string;
+  readonly Header?: Readonly<Record<string, readonly string[]>>;
+  readonly DisableRedirects?: boolean;
   readonly OutputMaxSize?: number;
   readonly TCP?: string;
   readonly GRPC?: string;
   readonly GRPCUseTLS?: boolean;
   readonly TLSSkipVerify?: boolean;
+  readonly TLSServerName?: string;
   readonly TTL?: string;
   readonly Interval?: string;
   readonly Timeout?: string;
+  readonly FailuresBeforeWarning?: number;
+  readonly FailuresBeforeCritical?: number;
   readonly Status?: CheckStatus;
   readonly DeregisterCriticalServiceAfter?: string;
 }
@@ -126,7 +131,7 @@ export interface ServiceDefinition {
 }
 
 /** Expected format of a setting's value. */
-export type ValueKind = 'name' | 'id' | 'path' | 'method' | 'duration' | 'status';
+export type ValueKind = 'name' | 'id' | 'path' | 'method' | 'host' | 'duration' | 'failures' | 'status';
 
 /**
  * Why a container or one of its ports has no service, or what was left out of a service. `key` is a label or variable as written; `port`
