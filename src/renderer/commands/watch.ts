@@ -84,15 +84,10 @@ let timer: ReturnType<typeof setTimeout> | undefined;
 const FIRST_DRIFT_MS = 20_000;
 const DRIFT_MS = 5 * 60_000;
 
-/** Without its secrets, as while the vault is locked, a cluster seems to differ from its document. */
-const lacksToken = (): boolean =>
-  useLive.getState().liveState?.problems.some(({ code }) => code === 'token-needed') === true;
-
 /** Returns whether drift can be distinguished from work in progress: nothing is running and the document is saved. */
 const isIdle = (): boolean =>
   useLive.getState().watching &&
   can('drift') &&
-  !lacksToken() &&
   useRun.getState().phase === 'idle' &&
   !isDirty(useDocument.getState()) &&
   isInView();
