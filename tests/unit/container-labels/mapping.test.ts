@@ -1,6 +1,5 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { checkRemedy } from '../../../src/shared/capabilities/registrar/labels/check-remedy.js';
 import { mapContainers } from '../../../src/shared/capabilities/registrar/labels/mapping.js';
 import { reasonMessage } from '../../../src/shared/capabilities/registrar/labels/messages.js';
 import type {
@@ -9,6 +8,7 @@ import type {
   MappingOptions,
 } from '../../../src/shared/capabilities/registrar/labels/types.js';
 import { format } from '../../../src/shared/text/index.js';
+import { checkRemedy } from '../../../src/shared/values/check-remedy.js';
 import { container, idOf, type Run } from './container.js';
 
 const OPTIONS = { node: 'n1', address: '10.0.0.1' };
