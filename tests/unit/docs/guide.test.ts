@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { zh as catalogue } from '../../../src/shared/text/chinese.js';
 import { guideExamples, guideScript, internetExamples } from '../../compatibility/applications/guide.js';
 import { commandsIn, hints, manualPages, unknownIn } from './mentions.js';
@@ -49,7 +50,8 @@ it.each(PAGES)('%s has the same sections and pictures in both languages', (page)
   const shape = (language: string): string[] =>
     all(read(language, page), new RegExp(`(^#+ |[\\w-]+(?=\\.${language}\\.png))`, 'gm'));
   expect(shape('zh')).toEqual(shape('en'));
-  expect(pictures(read('en', page))).not.toEqual([]);
+  // The page on the internet has no step in the app.
+  expect(pictures(read('en', page)).length > 0).toBe(page !== 'internet.md');
 });
 
 it('has the examples that the tests run in both languages', () => {
@@ -59,6 +61,16 @@ it('has the examples that the tests run in both languages', () => {
   expect(internetExamples('zh')).toEqual(internetExamples('en'));
   for (const page of ['containers', 'restart'] as const)
     expect(guideScript(page, 'zh')).toBe(guideScript(page));
+});
+
+it('gives every container of a Compose file a restart policy and a limited log', () => {
+  const files = [...guideExamples(), ...internetExamples()].filter(([name]) =>
+    name.endsWith('/compose.yaml'),
+  );
+  expect(files.length).toBeGreaterThan(10);
+  for (const [name, text] of files)
+    for (const service of Object.values(parse(text).services))
+      expect(service, name).toMatchObject({ restart: 'unless-stopped', logging: { driver: 'local' } });
 });
 
 it('keeps no picture that it does not show', () => {
