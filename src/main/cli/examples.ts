@@ -94,7 +94,8 @@ export const FIRST_STEPS: readonly (readonly [Message, ...string[]])[] = [
   ],
   [
     msg`On any host, start a container that others reach at web.service.consul:8080`,
-    'docker run -d -p 8080:80 -l SERVICE_NAME=web -l SERVICE_CHECK_HTTP=/ nginx',
+    'docker run -d --restart unless-stopped -p 8080:80 \\',
+    '-l SERVICE_NAME=web -l SERVICE_CHECK_HTTP=/ nginx',
   ],
   [
     msg`On each host in turn, redeploy a service while the other hosts serve it`,

@@ -26,7 +26,7 @@ const TITLES: Readonly<Record<string, Message>> = {
 export const EXIT_CODES = msg`Exit codes: 0 success, 1 failure or partial failure, 2 changes or warnings (drift, --detailed-exitcode), 64 usage error, 65 invalid topology, 130 cancelled.`;
 const DEFAULT_FILE = msg`[file] defaults to RAFTYARD_DOCUMENT, or else the only .raftyard file in this directory.`;
 const ACCEPTED = msg`Every command accepts these options, and also --json, --yes, --verbose and the --vault options.`;
-const MORE_HELP = msg`For a command’s options, run raftyard COMMAND --help. For all commands, the global options and the exit codes, run raftyard help --all.`;
+const MORE_HELP = msg`For options, run raftyard COMMAND --help; for all commands, raftyard help --all.`;
 
 const wordsOf = (command: Command): string[] =>
   command.parent === null ? [] : [...wordsOf(command.parent), command.name()];

@@ -77,7 +77,7 @@ describe('the help', () => {
 
   it('says what Raftyard is for, how to connect a container, and where the other commands are', async () => {
     expect((await raftyard(['--help'])).stdout).toMatch(
-      /find each other by name.*--service-discovery.*docker run .*SERVICE_NAME=web.*Application commands:.*help --all/s,
+      /find each other by name.*--service-discovery.*docker run .*--restart .*SERVICE_NAME=web.*Application commands:.*help --all/s,
     );
   });
 

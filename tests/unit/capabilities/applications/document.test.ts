@@ -162,6 +162,14 @@ describe.each(PRESETS)('the preset %s', (preset) => {
     expect(service('containers')).not.toHaveProperty('network_mode');
     expect(service('loopback')).toMatchObject({ network_mode: 'host' });
   });
+
+  it('starts a container that returns after a reboot, and whose log is limited', () => {
+    const file = snippetsOf(preset, secured, 'shop').find(({ title }) => title === 'compose.yaml');
+    expect(parse(file?.text ?? '').services.shop).toMatchObject({
+      restart: 'unless-stopped',
+      logging: { driver: 'local' },
+    });
+  });
 });
 
 it('gives a twin neither groups nor hosts that it lacks', () => {

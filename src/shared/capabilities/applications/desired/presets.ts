@@ -102,6 +102,10 @@ const compose = ({ name, file, bridged }: Setting, image: string, ...lines: read
     `  ${quoted(name)}:`,
     ...[
       `image: ${image}`,
+      'restart: unless-stopped',
+      // Unlike the default driver, this one limits the log.
+      'logging:',
+      '  driver: local',
       `env_file: ${quoted(file)}`,
       ...(bridged ? [] : ['network_mode: host']),
       ...lines,
@@ -239,7 +243,7 @@ const SNIPPETS: Readonly<Record<Preset, (setting: Setting) => readonly Snippet[]
   generic: (setting) => [
     snippet(
       'docker run',
-      `docker run -d --env-file ${setting.file}${setting.bridged ? '' : ' --network host'} YOUR_IMAGE`,
+      `docker run -d --restart unless-stopped --log-driver local --env-file ${setting.file}${setting.bridged ? '' : ' --network host'} YOUR_IMAGE`,
     ),
     compose(setting, 'YOUR_IMAGE'),
   ],
