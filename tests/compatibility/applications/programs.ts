@@ -97,7 +97,11 @@ const IMAGES = {
       'ENV XDG_CONFIG_HOME=/config XDG_DATA_HOME=/data',
       'CMD ["caddy", "run", "--config", "/etc/caddy/Caddyfile", "--adapter", "caddyfile"]',
     ],
-    build: (root) => debian(root, 'caddy'),
+    // Debian's Caddy is too old for the guide's `grace_period`.
+    build: async (root) => {
+      await debian(root, 'libc6');
+      cpSync(await conda('caddy=2.11.2'), join(root, 'usr/bin/caddy'));
+    },
   },
   'traefik:v3': {
     changes: [

@@ -2,6 +2,7 @@
 import { dirname } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { pause } from '../../../src/main/lib/wait.js';
 import { internetExamples } from '../../compatibility/applications/guide.js';
 import { loadImage, shell } from '../../compatibility/applications/reader.js';
 import { Operator } from '../export/by-readme.js';
@@ -13,6 +14,9 @@ import { type Site, underVisits, type Visit, visit } from '../support/visitors.j
 const [FIRST, SECOND] = WEB_HOSTS;
 const HOME = '/home/deploy';
 const WEB = 'web-web-1';
+const DOMAIN = 'shop.example';
+/** Longer than Caddy's `refresh` and `grace_period` together, so that it finds the name empty twice. */
+const EMPTY_NAME_MS = 4000;
 
 /** Caddy issues its own certificate, and contacts nobody. It has no update check. */
 const OFFLINE = '{\n\tlocal_certs\n\tskip_install_trust\n\tocsp_stapling off\n}\n';
@@ -21,11 +25,17 @@ const ROOT_CERTIFICATE = '/var/lib/docker/volumes/caddy_data/_data/caddy/pki/aut
 /**
  * Answers with its version and the request's body, slowly enough that requests are always running, and finishes them on SIGTERM. It answers
  * 503 in its first second, and the version `broken` always does, so a proxy that keeps an address cannot hide that by trying another.
+ * Like Django in production, it accepts only requests for its domain that arrived over HTTPS. After SIGUSR2, only its health check fails.
  */
 const server = (
   version: string,
 ): string => `const isReady = () => ${version !== 'broken'} && process.uptime() > 1;
+let failsCheck = false;
+process.on('SIGUSR2', () => (failsCheck = true));
 const server = require('http').createServer(async (request, response) => {
+  const { host, 'x-forwarded-proto': scheme } = request.headers;
+  if (host !== '${DOMAIN}' || scheme !== 'https') return response.writeHead(400).end();
+  if (request.url === '/health' && failsCheck) return response.writeHead(500).end();
   const body = await require('stream/consumers').text(request).catch(() => 'aborted');
   setTimeout(() => response.writeHead(isReady() ? 200 : 503).end(('${version} ' + body).trim()), 100);
 }).listen(8000);
@@ -37,7 +47,8 @@ let site: Site;
 
 const addressOf = (host: string): string => range.hosts.find(({ name }) => name === host)?.address ?? '';
 const onWebHosts = (script: string) => Promise.all(WEB_HOSTS.map((host) => shell(host, script)));
-const versions = () => onWebHosts('curl -s 127.0.0.1:8000');
+const versions = () =>
+  onWebHosts(`curl -s -H 'Host: ${DOMAIN}' -H 'X-Forwarded-Proto: https' 127.0.0.1:8000`);
 
 function example(name: string): string {
   const text = internetExamples().get(name);
@@ -91,7 +102,7 @@ it('serves the site over HTTPS, and keeps the service’s own port private', asy
   await until('the site', 60_000, async () => {
     site = {
       address: addressOf(FIRST),
-      domain: 'shop.example',
+      domain: DOMAIN,
       ca: await shell(FIRST, `cat ${ROOT_CERTIFICATE}`),
     };
     expect((await visit(site, 'GET')).answer).toBe('v1');
@@ -146,4 +157,16 @@ more.it('loses no request when a copy of redeploy runs in CI, with DOCKER_HOST',
   );
   expect([result.code, result.output]).toEqual([0, expect.stringContaining('has left DNS')]);
   expectAnsweredBy(visits, ['v4']);
+});
+
+it('loses no request while the checks of all instances fail', async () => {
+  const { visits } = await underVisits(site, async () => {
+    await onWebHosts(`docker kill -s USR2 ${WEB}`);
+    await until('no instance to pass', 60_000, async () => {
+      const passing = await shell(FIRST, 'curl -fsS "127.0.0.1:8500/v1/health/service/web?passing"');
+      return JSON.parse(passing).length === 0;
+    });
+    await pause(EMPTY_NAME_MS);
+  });
+  expect(new Set(visits.map(({ answer }) => answer))).toEqual(new Set(['v4', 'v4 order']));
 });
