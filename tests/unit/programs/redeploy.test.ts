@@ -1,21 +1,14 @@
 /** The shell part of `redeploy`, against a stub that plays the registrar. */
 import { hostname } from 'node:os';
 import { expect, it } from 'vitest';
-import { REDEPLOY_MARK, redeployFile } from '../../../src/shared/capabilities/registrar/desired/redeploy.js';
-import { StubbedHost } from './stubbed-host.js';
+import { REDEPLOY_MARK } from '../../../src/shared/capabilities/registrar/desired/redeploy.js';
+import { FILE, hostWith, NEXT, RUNS } from './redeploy-host.js';
 
-const FILE = redeployFile({ clusterId: '0123abcd-0000-4000-8000-000000000000', workdir: '/opt/consul' });
 const RELAY =
   'docker exec -i raftyard-registrar-0123abcd node --max-semi-space-size=1 --no-opt /opt/consul/.raftyard/registrar/config/registrar.cjs /opt/consul/.raftyard/registrar/config/settings.json redeploy';
 
-const NEXT = 'next() { while read -r line && [ "$line" = renew ]; do :; done; }';
-/** Lets the command run, and exits with its code. */
-const RUNS = `${NEXT}; echo 'say a stage'; echo ready; next; echo run; next; echo "exit \${line#ended }"`;
-
 async function redeploy(args: readonly string[], docker = RUNS, ship = '') {
-  const host = new StubbedHost('bash');
-  host.write(FILE.path, FILE.content);
-  host.stub({ docker, ship });
+  const host = hostWith('bash', docker, ship);
   return { host, ...(await host.run(FILE.path, args)) };
 }
 
@@ -65,21 +58,6 @@ it.each([
   ['the command ends it', 'kill $$; exit 7', 143],
 ])('after SIGTERM to %s', async (_title, ship, code) => {
   expect((await redeploy(['web', 'ship'], RUNS, ship)).code).toBe(code);
-});
-
-it('finishes its turn if nobody reads its output after the command has begun', async () => {
-  const host = new StubbedHost('bash');
-  host.write(FILE.path, FILE.content);
-  host.write(
-    '/job',
-    `{ bash "$ROOT${FILE.path}" web ship; echo $? >"$ROOT/code"; } | { exec <&-; : >"$ROOT/gone"; }`,
-  );
-  host.stub({
-    docker: `${NEXT}; echo run; next; echo 'say a stage'; echo exit 1`,
-    ship: 'until [ -e "$ROOT/gone" ]; do :; done',
-  });
-  await host.run('/job', []);
-  expect(host.read('code')).toBe('1\n');
 });
 
 it('ends with SIGTERM once its command has ended', async () => {

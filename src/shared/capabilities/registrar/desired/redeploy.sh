@@ -28,23 +28,75 @@ tell() { echo "$*" >&"$raftyard_to"; }
 
 # Renews the lease every second. Its input ends when this program does, also after SIGKILL.
 renew() {
-  trap '' TERM
+  trap '' HUP TERM
   while read -r -t 1 || (($? > 128)); do tell renew || return; done
 }
 
 # Docker's own message says whether the container is missing or stopped, or the user may not use Docker.
 relay() {
+  trap '' HUP
   trap : TERM
   docker exec -i "$raftyard_container" "${raftyard_relay[@]}" "${raftyard_request[@]}"
   echo lost
   while read -r; do :; done
 }
 
-# The turn must last as long as the command, so SIGTERM does not end this program meanwhile. Unlike an ignored signal, a trapped one
-# is not inherited by the command. The turn also outlasts the reader of its output, such as a canceled job's SSH client.
-# A registrar that wants the command's process ID says so after "run".
+# Copies its input, and discards the rest once nobody reads the copy. Only the end of the input stops it, so that a command can still
+# print while it handles a signal. It holds nothing else open, because a background child of the command can keep it alive.
+## Unlike `tee -p`, this also works with BusyBox and with coreutils before 8.24.
+pass_on() {
+  trap '' INT QUIT TERM
+  exec 2>/dev/null {raftyard_from}<&- {raftyard_to}>&- {raftyard_alive}>&-
+  cat || cat >/dev/null
+}
+
+needs_reader() { [ -e "/dev/fd/$1" ] && [ ! -t "$1" ]; }
+
+# Sends all further output through pass_on, unless it goes to a terminal. Ignoring SIGPIPE would not do: a Go program such as docker
+# still dies of it. Streams with one destination share a reader, which keeps their order.
+protect_output() {
+  local raftyard_shared=''
+  [ ! /dev/fd/1 -ef /dev/fd/2 ] || raftyard_shared=yes
+  if needs_reader 1; then exec > >(pass_on) && raftyard_readers[1]=$!; fi
+  needs_reader 2 || return 0
+  if [ -n "$raftyard_shared" ]; then exec 2>&1; else exec 2> >(exec >&2 && pass_on) && raftyard_readers[2]=$!; fi
+}
+
+# Waits until a reader has passed on what is in its pipe. `read -t 0` consumes nothing, and fails only if the pipe is empty and still has
+# a writer, which is a background child. The limit is for a child that never stops printing; the reader goes on after it.
+await_reader() {
+  local raftyard_pid=$1 raftyard_pipe=$2 raftyard_round
+  for ((raftyard_round = 0; raftyard_round < 100; raftyard_round++)); do
+    sleep 0.1
+    kill -0 "$raftyard_pid" && read -r -t 0 -u "$raftyard_pipe" || return
+  done
+}
+
+# Exits when the output is complete, because the caller may print next, or end every process that is left.
+finish() {
+  local raftyard_stream raftyard_end raftyard_ends=()
+  for raftyard_stream in "${!raftyard_readers[@]}"; do
+    ## Linux lets the writer of a pipe open it for reading.
+    [ -r "/dev/fd/$raftyard_stream" ] || continue
+    exec {raftyard_end}<"/dev/fd/$raftyard_stream" && raftyard_ends[raftyard_stream]=$raftyard_end
+  done
+  exec >/dev/null 2>&1
+  for raftyard_stream in "${!raftyard_readers[@]}"; do
+    await_reader "${raftyard_readers[raftyard_stream]}" "${raftyard_ends[raftyard_stream]}"
+  done
+  exit "$1"
+}
+
+# A failed write means that the caller has gone, for whom no release should begin.
+stop_unless_begun() { [ -n "$raftyard_ran" ] || exit 1; }
+
+# A release that has begun must finish, or the old container may stay stopped. So the command and the turn outlast the caller's terminal
+# or SSH client. The turn must last as long as the command, so SIGTERM does not end this program meanwhile. Unlike an ignored signal, a
+# trapped one is not inherited by the command. A registrar that wants the command's process ID says so after "run".
 run_command() {
+  trap '' HUP
   trap : TERM PIPE
+  protect_output
   (
     [ -z "$raftyard_text" ] || tell started "$BASHPID"
     exec -- "$@" {raftyard_from}<&- {raftyard_to}>&- {raftyard_alive}>&-
@@ -54,7 +106,7 @@ run_command() {
   tell ended "$raftyard_code"
 }
 
-raftyard_request=() raftyard_services='' raftyard_ran=''
+raftyard_request=() raftyard_services='' raftyard_ran='' raftyard_readers=()
 while (($#)); do
   case $1 in
     -h | --help) usage && exit ;;
@@ -72,19 +124,19 @@ done
 type -P -- "$1" >/dev/null || { warn "$1 is not a program. Name the services first, and then the command." && exit 2; }
 
 coproc raftyard_pipes { relay; }
-exec {raftyard_from}<&"${raftyard_pipes[0]}" {raftyard_to}>&"${raftyard_pipes[1]}"
+exec {raftyard_from}<&"${raftyard_pipes[0]}"- {raftyard_to}>&"${raftyard_pipes[1]}"-
 exec {raftyard_alive}> >(renew 2>/dev/null)
 
 while read -r -u "$raftyard_from" raftyard_word raftyard_text; do
   case $raftyard_word in
-    say) printf 'redeploy: %s\n' "$raftyard_text" ;;
-    warn) warn "$raftyard_text" ;;
+    say) printf 'redeploy: %s\n' "$raftyard_text" || stop_unless_begun ;;
+    warn) warn "$raftyard_text" || stop_unless_begun ;;
     ready) tell ready $$ "${HOSTNAME-}" ;;
     run)
       raftyard_ran=yes
       run_command "$@"
       ;;
-    exit) exit "$raftyard_text" ;;
+    exit) finish "$raftyard_text" ;;
     lost) break ;;
     *) warn "$raftyard_word $raftyard_text" ;;
   esac
@@ -96,4 +148,4 @@ else
   warn "The registrar ($raftyard_container) cannot be reached, so the command was not run."
   warn 'Check that you may use Docker. If the registrar is stopped, "raftyard apply FILE" starts it; until then, the command can only run by itself.'
 fi
-exit 1
+finish 1
