@@ -33,6 +33,9 @@ export interface ContainerEvent {
   readonly timeNano?: number;
 }
 
+/** Returns the time of an event, in milliseconds since 1970. */
+export const timeOf = ({ time, timeNano }: ContainerEvent): number => (timeNano ?? time * 1e9) / 1e6;
+
 export interface EventStream {
   /** Resolves with the cause when the stream has ended. */
   readonly ended: Promise<Error>;

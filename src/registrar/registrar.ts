@@ -15,6 +15,7 @@ import { Exits } from './exits.js';
 import { exitsFile, readExits, settingsReader, writeState } from './files.js';
 import { HttpError, messageOf } from './http.js';
 import { Reconciler } from './reconciler.js';
+import { requestCheck } from './redeploy/check-request.js';
 import type { Host } from './redeploy/host.js';
 import { Sightings } from './redeploy/last-instance.js';
 import { serve } from './redeploy/run.js';
@@ -62,6 +63,7 @@ export class Registrar {
       holds: new Set(),
       listeners: new Set(),
       engine,
+      requestCheck,
       settings: () => this.#settings,
       agent: () => this.#agent.with(this.#settings),
       containers: () => this.#containers(),

@@ -2,7 +2,7 @@
 import { constants } from 'node:os';
 import type { InspectedContainer } from '../shared/capabilities/registrar/labels/types.js';
 
-const SIGKILL = 9;
+export const SIGKILL = 9;
 const SIGTERM = 15;
 /** With Docker’s numbers for the real-time signals; images with systemd stop on `SIGRTMIN+3`. */
 const SIGNALS: Readonly<Record<string, number>> = { ...constants.signals, SIGRTMIN: 34, SIGRTMAX: 64 };

@@ -1,7 +1,7 @@
 /** Follows the containers that a redeploy's command starts, to give the exit code of one that Docker has already removed too. */
 import type { ContainerExit } from '../../shared/capabilities/registrar/labels/exits.js';
 import type { InspectedContainer } from '../../shared/capabilities/registrar/labels/types.js';
-import type { ContainerEvent, Engine } from '../engine.js';
+import { type ContainerEvent, type Engine, timeOf } from '../engine.js';
 import type { Ended } from './release.js';
 
 export class StartedContainers {
@@ -29,7 +29,7 @@ export class StartedContainers {
 
   readonly onEvent = (event: ContainerEvent, exit: ContainerExit | undefined): void => {
     const { ID, Attributes = {} } = event.Actor;
-    if ((event.timeNano ?? event.time * 1e9) / 1e6 < this.#since) return;
+    if (timeOf(event) < this.#since) return;
     const known = this.#started.get(ID);
     const isOwnExit = event.Action === 'die' && exit?.requested === false;
     if (isOwnExit) this.#exitedByItself.add(ID);

@@ -3,6 +3,7 @@ import type { ContainerExit } from '../../shared/capabilities/registrar/labels/e
 import type { ContainerEvent, Engine } from '../engine.js';
 import type { Blockage } from './blockage.js';
 import type { Caller } from './caller.js';
+import type { CheckResponse, HttpCheck } from './check-request.js';
 import type { Hold } from './hold.js';
 import type { Reader, Sources } from './reader.js';
 import type { Request } from './request.js';
@@ -16,6 +17,7 @@ export interface Host extends Sources {
   /** Each is called with Docker's events, and the container's last exit. */
   readonly listeners: Set<(event: ContainerEvent, exit: ContainerExit | undefined) => void>;
   readonly engine: Pick<Engine, 'inspect'>;
+  requestCheck(check: HttpCheck): Promise<CheckResponse>;
   /** Starts a pass. */
   wake(): void;
 }

@@ -33,6 +33,9 @@ function imageOf({ Image: fullId = '', Config }: InspectedContainer): string {
   return name.includes(id) ? name : `${name} (${id})`;
 }
 
+export const subjectOf = ({ service, container }: Instance): string =>
+  `${service.Name} in the container ${container.name}`;
+
 export const isSameName = (a: string, b: string): boolean => a.toLowerCase() === b.toLowerCase();
 
 export function instancesOf(

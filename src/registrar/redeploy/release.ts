@@ -3,12 +3,13 @@ import { asRunning } from '../../shared/capabilities/registrar/labels/as-running
 import type { ContainerExit } from '../../shared/capabilities/registrar/labels/exits.js';
 import { mapContainers } from '../../shared/capabilities/registrar/labels/mapping.js';
 import { namesOf } from '../../shared/capabilities/registrar/labels/names.js';
-import { healthCheckId } from '../../shared/capabilities/registrar/labels/ownership.js';
+import { healthCheckId, labelCheckId } from '../../shared/capabilities/registrar/labels/ownership.js';
 import { containerName } from '../../shared/capabilities/registrar/labels/ports.js';
 import type { InspectedContainer, MappingOptions } from '../../shared/capabilities/registrar/labels/types.js';
 import type { AgentCheck } from '../agent.js';
 import type { ContainerView } from '../containers.js';
-import { checksAt, type Instance, isInstance, isPassing, isSameName } from './instances.js';
+import { adviceFor } from './check-advice.js';
+import { checksAt, type Instance, isInstance, isPassing, isSameName, subjectOf } from './instances.js';
 import type { Survey } from './survey.js';
 
 const MAX_OUTPUT = 500;
@@ -35,7 +36,7 @@ const outputOf = ({ Output = '' }: AgentCheck): string =>
 
 function whyNotPassing({ agent, here }: Local, instance: Instance): string | undefined {
   const { service, container } = instance;
-  const subject = `${service.Name} in the container ${container.name}`;
+  const subject = subjectOf(instance);
   const checks = checksAt(agent, instance);
   const has = (id: string): boolean => checks?.some(({ CheckID }) => CheckID === id) === true;
   if (checks === undefined || !service.Checks.every(({ CheckID }) => has(CheckID)))
@@ -60,6 +61,14 @@ function wasOf(name: string, container: InspectedContainer, options: MappingOpti
   if (mapping.services.length > 0) return mapping.services.some(({ Name }) => isSameName(Name, name));
   const isLeftOut = mapping.reasons.some(({ code }) => ['not-labelled', 'ignored', 'one-off'].includes(code));
   return !isLeftOut && namesOf(container).includes(name.toLowerCase());
+}
+
+function adviceIn({ agent, instances }: Local): string[] {
+  return instances.flatMap((instance) =>
+    (checksAt(agent, instance) ?? [])
+      .filter((check) => check.CheckID === labelCheckId(instance.service.ID) && !isPassing(check))
+      .flatMap(({ Output = '' }) => adviceFor(instance.service, Output) ?? []),
+  );
 }
 
 export interface Release {
@@ -114,6 +123,7 @@ export function pendingIn(release: Release): Pending[] {
   const texts = [
     ...(exits.length > 0 ? [] : absent.map(({ name }) => absenceOf(name, release))),
     ...surveys.flatMap((survey) => survey.instances.flatMap((one) => whyNotPassing(survey, one) ?? [])),
+    ...new Set(surveys.flatMap(adviceIn)),
   ];
   return [...exits, ...texts.map((text) => ({ text }))];
 }

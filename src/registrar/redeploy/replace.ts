@@ -3,9 +3,11 @@ import { StartedContainers } from './exits.js';
 import type { Run } from './host.js';
 import type { Instance } from './instances.js';
 import { Failure, type Reading } from './reader.js';
+import { redirectWarnings } from './redirects.js';
+import { Stops } from './stops.js';
 import { imageLines, mistakenName, type Outcome, warningsAbout } from './summary.js';
 import { isHidden, namesIn } from './survey.js';
-import { verify } from './verify.js';
+import { Timeout, verify } from './verify.js';
 import type { Withdrawal } from './withdraw.js';
 
 /** @throws Failure if the command fails */
@@ -38,9 +40,13 @@ function outcomeOf(run: Run, before: Reading, after: Reading, started: StartedCo
   };
 }
 
-function tellChanges({ caller }: Run, outcome: Outcome): void {
+function tellChanges({ caller }: Run, outcome: Outcome, stops: Stops): void {
   for (const line of imageLines(outcome)) caller.say(line);
-  for (const warning of warningsAbout(outcome)) caller.warn(warning);
+  for (const warning of [...warningsAbout(outcome), ...stops.warnings]) caller.warn(warning);
+}
+
+async function tellRedirects({ host, caller }: Run, { surveys }: Reading | Outcome): Promise<void> {
+  for (const warning of await redirectWarnings(host, surveys)) caller.warn(warning);
 }
 
 function tellPassed({ host, caller }: Run, { surveys }: Outcome): void {
@@ -58,20 +64,24 @@ function tellPassed({ host, caller }: Run, { surveys }: Outcome): void {
 export async function replace(run: Run, before: Reading, withdrawal: Withdrawal): Promise<void> {
   const { host, reader } = run;
   const started = new StartedContainers(host.engine);
-  host.listeners.add(started.onEvent);
+  const stops = new Stops(before.surveys.flatMap(({ instances }) => instances));
+  host.listeners.add(started.onEvent).add(stops.onEvent);
   try {
     await runCommand(run, withdrawal);
     const outcome = outcomeOf(run, before, await verify(run, before, started), started);
     const mistake = mistakenName(outcome);
     if (mistake !== undefined) throw new Failure(mistake);
     tellPassed(run, outcome);
-    tellChanges(run, outcome);
+    tellChanges(run, outcome, stops);
+    await tellRedirects(run, outcome);
   } catch (error) {
     // After a failure, the old image is what the user goes back to.
     const after = error instanceof Failure ? await reader.read().catch(() => undefined) : undefined;
-    if (after !== undefined) tellChanges(run, outcomeOf(run, before, after, started));
+    if (after !== undefined) tellChanges(run, outcomeOf(run, before, after, started), stops);
+    if (after !== undefined && error instanceof Timeout) await tellRedirects(run, after);
     throw error;
   } finally {
     host.listeners.delete(started.onEvent);
+    host.listeners.delete(stops.onEvent);
   }
 }

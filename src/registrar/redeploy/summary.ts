@@ -32,7 +32,7 @@ function imageLine(name: string, before: readonly Instance[], after: readonly In
   if (added.length === 0) {
     const wasRestarted = after.some(({ key }) => !before.some((old) => old.key === key));
     const state = wasRestarted ? 'was restarted, and still has' : 'still has';
-    return `Nothing was replaced: ${name} ${state} the image ${imagesOf(after)}.`;
+    return `No container of ${name} was replaced: it ${state} the image ${imagesOf(after)}.`;
   }
   if (removed.length === 0)
     return `${name} has a new container with the image ${imagesOf(added)}. Those with ${imagesOf(before)} still run.`;

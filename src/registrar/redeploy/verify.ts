@@ -1,10 +1,13 @@
 /** Waits until the instances that a command has left pass. */
 import type { StartedContainers } from './exits.js';
 import type { Run } from './host.js';
-import type { Instance } from './instances.js';
+import { type Instance, subjectOf } from './instances.js';
 import { Failure, type Reading } from './reader.js';
 import { pendingIn } from './release.js';
 import { seconds } from './request.js';
+
+/** The instances have not passed in time. */
+export class Timeout extends Failure {}
 
 const uncheckedIn = ({ surveys }: Reading): Instance[] =>
   surveys.flatMap(({ instances }) => instances.filter(({ service }) => service.Checks.length === 0));
@@ -25,11 +28,11 @@ class Probation {
   unproven(unchecked: readonly Instance[]): Instance[] {
     const { caller, request } = this.run;
     const now = performance.now();
-    for (const { key, container, service } of unchecked) {
-      if (this.#upSince.has(key)) continue;
-      this.#upSince.set(key, now);
+    for (const instance of unchecked) {
+      if (this.#upSince.has(instance.key)) continue;
+      this.#upSince.set(instance.key, now);
       caller.warn(
-        `${service.Name} in the container ${container.name} has no health check. Waiting ${seconds(request.waitMs)} to see that it stays up.`,
+        `${subjectOf(instance)} has no health check. Waiting ${seconds(request.waitMs)} to see that it stays up.`,
       );
     }
     return unchecked.filter(({ key }) => now - (this.#upSince.get(key) ?? now) < request.waitMs);
@@ -62,7 +65,7 @@ export async function verify(run: Run, before: Reading, started: StartedContaine
     const probationMs = unchecked.length > 0 ? request.waitMs : 0;
     const hasTimeLeft = performance.now() < deadline + probationMs;
     if (hasTimeLeft) return undefined;
-    throw new Failure(
+    throw new Timeout(
       ...reasons,
       ...unproven.map(({ container }) => `The container ${container.name} does not stay up.`),
       `The timeout of ${seconds(request.timeoutMs)} has ended.`,

@@ -243,7 +243,7 @@ more.it('keeps a renamed container out of DNS', async () => {
   await started(`--wait 0 web sh -c '${rename}'`, 'renamed');
   await sleep(3000);
   expect((await listed('web')).filter((id) => id.startsWith('node3'))).toEqual([]);
-  await eventually(printed).toContain('Nothing was replaced');
+  await eventually(printed).toContain('No container of web was replaced');
   await settled();
 });
 
@@ -319,7 +319,7 @@ more.it(
 more.it('puts the old instance back after a command that changes nothing or fails', async () => {
   expect(await redeploy('docker03', 'web true')).toMatchObject({
     code: 0,
-    text: expect.stringContaining('Nothing was replaced'),
+    text: expect.stringContaining('No container of web was replaced'),
   });
   expect(await redeploy('docker03', "web sh -c 'exit 7'")).toMatchObject({
     code: 1,

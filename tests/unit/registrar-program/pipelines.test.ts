@@ -1,4 +1,5 @@
 /** Whole runs of `redeploy` that overlap, hang or repair. tests/integration/applications/redeploy.test.ts has such cases on hosts. */
+import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type Call, Catalog, pass, type SimulatedHost, sleep } from './simulated-hosts.js';
 
@@ -242,8 +243,8 @@ describe('the last lines', () => {
     [`web was replaced. Its old image was web:1 (${A}), and its new image is web:2 (${B}).`, () => first.ship('web', 'web:2', { imageId: 'b' })],
     [`web was replaced. Its old image was web:1 (${A}), and its new image is web:1 (${B}).`, () => first.ship('web', 'web:1', { imageId: 'b' })],
     [`web was replaced, and has the same image as before: web:1 (${A}).`, () => first.ship('web', 'web:1')],
-    [`Nothing was replaced: web still has the image web:1 (${A}).`, () => undefined],
-    [`Nothing was replaced: web was restarted, and still has the image web:1 (${A}).`, () => first.change('web', { State: { Running: true, StartedAt: 'later' } })],
+    [`No container of web was replaced: it still has the image web:1 (${A}).`, () => undefined],
+    [`No container of web was replaced: it was restarted, and still has the image web:1 (${A}).`, () => first.change('web', { State: { Running: true, StartedAt: 'later' } })],
     [`web has a new container with the image web:2 (${A}). Those with web:1 (${A}) still run.`, () => first.ship('next', 'web:2', { labels: { SERVICE_NAME: 'web' } })],
   ])('say: %s', async (line, command) => expect(await linesAfter(command)).toEqual([`say ${line}`]));
 
@@ -284,6 +285,54 @@ describe('the last lines', () => {
     expect(await linesAfter(() => first.ship('web', 'web:2', run))).toHaveLength(1);
   });
 
+  /** Returns the warnings after a release whose old container has ended like this. */
+  async function warningsAfterStop(
+    ...end: [signals: number[], code: number, at?: number]
+  ): Promise<string[]> {
+    const lines = await linesAfter(() => {
+      first.exit('web', ...end);
+      first.ship('web', 'web:2');
+    });
+    return lines.slice(1);
+  }
+
+  it.each([
+    ['did not stop in time and was killed', [15, 9], 137],
+    ['was killed without "docker stop"', [9], 137],
+    ['exited with code 1 when it was stopped', [15], 1],
+    ['exited with code 139 when it was stopped', [15], 139],
+    ['exited with code 2 when it was stopped', [10], 2],
+  ])('warn that the old container %s', async (fault, signals, code) => {
+    expect(await warningsAfterStop(signals, code)).toEqual([
+      `warn The old container web ${fault}, so it may have cut requests.`,
+      expect.stringMatching(/handle SIGTERM, finish its running requests.*npm start/),
+    ]);
+  });
+
+  it.each<[string, Parameters<typeof warningsAfterStop>]>([
+    ['exited with 0', [[15], 0]],
+    ['ended by SIGTERM', [[15], 143]],
+    ['ended by a stop signal of its own', [[3], 131]],
+    ['nobody stopped', [[], 1]],
+    ['was killed before the command', [[9], 137, 0]],
+  ])('do not warn of an old container that %s', async (_end, end) => {
+    expect(await warningsAfterStop(...end)).toEqual([]);
+  });
+
+  it('judge only the first stop of a restarted container', async () => {
+    const lines = await linesAfter(() => {
+      first.exit('web', [15], 0);
+      first.exit('web', [9], 137);
+    });
+    expect(lines).toHaveLength(1);
+  });
+
+  it('link a section of the guide for a bad stop', async () => {
+    const [, page = '', anchor] = /(docs\S+)#(\S+)/.exec((await warningsAfterStop([9], 137)).join()) ?? [];
+    const headings = readFileSync(page, 'utf8').match(/(?<=^#+ ).*/gm);
+    expect(headings?.map((text) => text.toLowerCase().replaceAll(' ', '-'))).toContain(anchor);
+  });
+
   it('fail if a named service is absent, and the command has replaced one that was not named', async () => {
     first.ship('api', 'api:1');
     const harmless = first.redeploy('--wait=0 web,aip');
@@ -291,5 +340,80 @@ describe('the last lines', () => {
     await pass(6);
     expect(codesOf(harmless, mistaken)).toEqual([0, 1]);
     expect(mistaken.text).toContain('no instance of aip, but the command has replaced api');
+  });
+});
+
+describe('an HTTP check', () => {
+  const WITH_HOST = { SERVICE_CHECK_HTTP_HOST: 'shop.example' };
+  const SET_HOST = 'Set the label SERVICE_CHECK_HTTP_HOST';
+  const CHANGE_PATH = 'Check a path that answers 200';
+
+  function answerWith(status: number, location?: string) {
+    const respond = vi.fn(async () => ({ status, location }));
+    first.respond = respond;
+    return respond;
+  }
+
+  async function ship(image: string, labels = {}): Promise<Call> {
+    const call = first.redeploy('--wait=0 --timeout=5 web', () => first.ship('web', image, { labels }));
+    await pass(10);
+    return call;
+  }
+
+  it.each([
+    [301, 'https://shop.example/', 'shop.example:443'],
+    [302, 'http://user:secret@login.example:81/secret?token=secret#secret', 'login.example:81'],
+    [307, 'http://10.0.0.1/', '10.0.0.1:80'],
+    [308, '//10.0.0.2:8080/', '10.0.0.2:8080'],
+  ])('that gets %i to %s passes with a warning', async (status, location, target) => {
+    const respond = answerWith(status, location);
+    const { code, text } = await ship('web:2');
+    expect([code, respond.mock.calls.length]).toEqual([0, 1]);
+    expect(text).toContain(`is redirected to ${target}, so it did not test this container. ${SET_HOST}`);
+    expect(text).not.toContain('secret');
+  });
+
+  it.each([
+    [302, '/login'],
+    [302, 'http://10.0.0.1:8080/login'],
+    [302, 'http://['],
+    [302, 'mailto:shop@shop.example'],
+    [302, undefined],
+    [201, 'http://shop.example/'],
+  ])('that gets %i with the location %s passes without one', async (status, location) => {
+    answerWith(status, location);
+    expect(await ship('web:2')).toMatchObject({ code: 0, text: expect.not.stringContaining('warn') });
+  });
+
+  it('that times out behind a redirect gets the warning too', async () => {
+    answerWith(301, 'http://shop.example/');
+    expect(await ship('broken')).toMatchObject({ code: 1, text: expect.stringContaining('shop.example:80') });
+  });
+
+  it('with a host gets the warning only if an old agent has followed the redirect', async () => {
+    answerWith(302, 'https://login.example/');
+    expect((await ship('web:2', WITH_HOST)).text).toContain(`did not test this container. ${CHANGE_PATH}`);
+    expect((await ship('broken', WITH_HOST)).text).not.toContain('did not test');
+  });
+
+  it('whose request fails passes, with a warning that its redirects are unknown', async () => {
+    first.respond = () => Promise.reject(new Error('no response within 5 s'));
+    expect(await ship('web:2')).toMatchObject({
+      code: 0,
+      text: expect.stringContaining('is unknown: no resp'),
+    });
+    expect((await ship('broken')).text).not.toContain('is unknown');
+  });
+
+  it.each([
+    ['HTTP GET http://10.0.0.1:8080/: 400 Bad Request Output: ', {}, [SET_HOST]],
+    ['HTTP GET http://10.0.0.1:8080/: 421 Misdirected Request Output: ', {}, [SET_HOST]],
+    ['Get "https://10.0.0.1:8080/": http: server gave HTTP response to HTTPS client', {}, [SET_HOST]],
+    ['HTTP GET http://10.0.0.1:8080/: 302 Found Output: ', WITH_HOST, [CHANGE_PATH]],
+    ['HTTP GET http://10.0.0.1:8080/: 500 Internal Server Error Output: ', {}, []],
+  ])('that fails with "%s" gets the advice for that', async (output, labels, advice) => {
+    first.output = output;
+    const { code, text } = await ship('broken', labels);
+    expect([code, [SET_HOST, CHANGE_PATH].filter((one) => text.includes(one))]).toEqual([1, advice]);
   });
 });

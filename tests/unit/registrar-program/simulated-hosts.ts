@@ -51,6 +51,10 @@ export interface Call {
 
 export class SimulatedHost {
   entries: HealthEntry[] = [];
+  /** The output of each check. */
+  output = 'said';
+  /** Plays the containers' web servers. */
+  respond: Host['requestCheck'] = async () => ({ status: 200, location: undefined });
   readonly #containers = new Map<string, InspectedContainer>();
   readonly #mapper: Mapper;
   readonly #host: Host;
@@ -95,6 +99,7 @@ export class SimulatedHost {
       holds: new Set(),
       listeners: new Set(),
       engine: { inspect: async () => undefined },
+      requestCheck: (check) => this.respond(check),
       settings: () => settings,
       agent: () => agent as AgentApi,
       containers: () => containers as Containers,
@@ -119,6 +124,17 @@ export class SimulatedHost {
     const found = this.#containers.get(name);
     if (found !== undefined) this.#containers.set(name, { ...found, ...fields });
     this.#reconcile();
+  }
+
+  /** Reports that Docker has sent signals to the container of a service, and that it has exited. */
+  exit(name: string, signals: readonly number[], code: number, at = Date.now()): void {
+    const ID = this.#containers.get(name)?.Id ?? '';
+    const tell = (Action: string, Attributes: Record<string, string>): void => {
+      for (const listener of this.#host.listeners)
+        listener({ Action, Actor: { ID, Attributes }, time: at / 1000, timeNano: (at + 1) * 1e6 }, undefined);
+    };
+    for (const signal of signals) tell('kill', { signal: String(signal) });
+    tell('die', { exitCode: String(code) });
   }
 
   remove(name: string): void {
@@ -176,7 +192,7 @@ export class SimulatedHost {
         ...check,
         ServiceID: service.ID,
         Status: isPassing ? 'passing' : 'critical',
-        Output: 'said',
+        Output: this.output,
       })),
     });
     const isUnchanged =

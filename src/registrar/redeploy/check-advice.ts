@@ -1,0 +1,24 @@
+/** Says how to change an HTTP check that the application refuses or redirects. Pure. */
+import type { ServiceDefinition } from '../../shared/capabilities/registrar/labels/types.js';
+import { type CheckRemedy, checkRemedy } from '../../shared/values/check-remedy.js';
+import type { HttpCheck } from './check-request.js';
+
+export const ADVICE: Readonly<Record<CheckRemedy, string>> = {
+  'set-host':
+    "Set the label SERVICE_CHECK_HTTP_HOST to the site's public host name, so that the check looks like a visitor's request.",
+  'change-path': 'Check a path that answers 200 without a redirect, such as /health.',
+};
+
+export const httpCheckOf = ({ Checks }: ServiceDefinition): HttpCheck | undefined =>
+  Checks.find((check): check is HttpCheck => check.HTTP !== undefined);
+
+/** Returns whether a check has `SERVICE_CHECK_HTTP_HOST`. */
+export const hasHost = ({ Header }: HttpCheck): boolean => Header !== undefined;
+
+/** Returns the advice for the output of a service's failing check, if that calls for any. */
+export function adviceFor(service: ServiceDefinition, output: string): string | undefined {
+  const check = httpCheckOf(service);
+  if (check === undefined) return undefined;
+  const remedy = checkRemedy(output, { isHttps: check.HTTP.startsWith('https:'), hasHost: hasHost(check) });
+  return remedy === undefined ? undefined : ADVICE[remedy];
+}
