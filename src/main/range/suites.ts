@@ -30,7 +30,7 @@ export const SUITES = {
   // sid, whose systemd no longer starts on cgroup v1. As in Ubuntu, ufw is inactive until it is enabled.
   newest: {
     release: 'sid',
-    packages: [DOCKER_PROGRAM, 'sudo-rs', 'rust-coreutils', 'ufw'],
+    packages: [DOCKER_PROGRAM, 'sudo-rs', 'rust-coreutils', 'ufw', 'nftables'],
     scripts: ['rust-tools.sh'],
     systemdOf: 'trixie',
     files: CONTAINERD_STORE,
