@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { openDocker } from '../../../src/main/host/docker/client.js';
 import type { ExecResult } from '../../../src/main/host/types.js';
+import { RaftyardError } from '../../../src/shared/errors.js';
 
 it.each([
   ['cli\nsocket\npermitted\nrunning', 'does not respond'],
@@ -19,5 +20,32 @@ it.each([
     script: () => Promise.resolve({ stdout } as ExecResult),
     canRoot: () => Promise.resolve(true),
   });
+  await expect(opened).rejects.toThrow(words);
+});
+
+const denied = () => Promise.reject(new Error('permission denied'));
+
+it.each([
+  ['gets no answer', () => new Promise<never>(() => undefined), 'does not respond'],
+  [
+    'opens no channel in time',
+    () => Promise.reject(new RaftyardError('timeout', 'late')),
+    'does not respond',
+  ],
+  ['is refused', denied, 'has no permission'],
+])('a user outside the group docker, whose ping through sudo %s', async (_, asRoot, words) => {
+  // Only the ping that never ends may reach the time limit.
+  const pingMs = words === 'has no permission' ? 60_000 : 10;
+  const opened = openDocker(
+    {
+      host: 'docker01',
+      user: 'admin',
+      openSocket: denied,
+      openStdio: (_program, root) => (root ? asRoot() : denied()),
+      script: () => Promise.resolve({ stdout: '/usr/bin/docker\ncli\nsocket\nrunning' } as ExecResult),
+      canRoot: () => Promise.resolve(true),
+    },
+    pingMs,
+  );
   await expect(opened).rejects.toThrow(words);
 });

@@ -6,6 +6,7 @@ import { RaftyardError } from '../../../shared/errors.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { keepCase, msg } from '../../../shared/text/index.js';
 import { inTime } from '../../lib/wait.js';
+import { isNoAnswer } from '../no-answer.js';
 import { PooledAgent } from '../ssh/pooled-agent.js';
 import type { ExecResult } from '../types.js';
 import { explainFailures, isRefusal } from './failures.js';
@@ -25,7 +26,7 @@ export interface DockerTransports {
   /** `docker system dial-stdio`, with sudo if `root` is true. */
   readonly openStdio: (program: string, root: boolean) => Promise<Duplex>;
   readonly script: (text: string) => Promise<ExecResult>;
-  /** Whether this user can become root. */
+  /** Whether this user can become root; rejects if the host does not answer. */
   readonly canRoot: () => Promise<boolean>;
 }
 
@@ -59,12 +60,13 @@ async function client(agent: DockerAgent): Promise<Docker> {
   } as never);
 }
 
-async function works(docker: Docker): Promise<boolean> {
+/** Returns whether the engine answers; undefined if a time limit passes first. */
+function works(docker: Docker, withinMs = PING_MS): Promise<boolean | undefined> {
   const pinged = docker.ping().then(
     () => true,
-    () => false,
+    (error: unknown) => (isNoAnswer(error) ? undefined : false),
   );
-  return (await inTime(PING_MS, pinged)) === true;
+  return inTime(withinMs, pinged);
 }
 
 /** Returns the path of a host's `docker` program; null if it has none. An engine works without it. */
@@ -99,8 +101,18 @@ const socketNotForwarded = ({ host, user }: DockerTransports): RaftyardError =>
     },
   );
 
-/** @param socketRefused sshd opened no channel to the socket */
-async function diagnose(transports: DockerTransports, socketRefused = false): Promise<RaftyardError> {
+/** How the attempts to reach the engine have failed. */
+interface Failures {
+  /** sshd opened no channel to the socket. */
+  socketRefused?: boolean;
+  /** The ping through sudo reached its time limit, so nothing shows that the user lacks a permission. */
+  rootTimedOut?: boolean;
+}
+
+async function diagnose(
+  transports: DockerTransports,
+  { socketRefused, rootTimedOut }: Failures = {},
+): Promise<RaftyardError> {
   const output = new Set((await transports.script(DIAGNOSE)).stdout.trim().split('\n'));
   const { host } = transports;
   if (!output.has('cli') && !output.has('socket'))
@@ -111,7 +123,7 @@ async function diagnose(transports: DockerTransports, socketRefused = false): Pr
   const noFallback = output.has('no-dial-stdio') || (!output.has('cli') && output.has('permitted'));
   if (socketRefused && noFallback && output.has('running') && output.has('socket'))
     return socketNotForwarded(transports);
-  if (output.has('running') && output.has('socket') && !output.has('permitted'))
+  if (output.has('running') && output.has('socket') && !output.has('permitted') && !rootTimedOut)
     return new RaftyardError(
       'docker-denied',
       msg`${transports.user} has no permission to use Docker (${DOCKER_SOCKET})`,
@@ -149,13 +161,16 @@ async function diagnosing(agent: DockerAgent, transports: DockerTransports): Pro
  * Connects to the Engine API in the first way that works: the socket through SSH, `docker system dial-stdio` as the user, then as root.
  * @throws RaftyardError docker-not-installed, docker-not-running, docker-denied
  */
-export async function openDocker(transports: DockerTransports): Promise<Docker> {
-  const through = async (agent: DockerAgent): Promise<Docker | null> =>
-    (await works(await client(agent))) ? diagnosing(agent, transports) : null;
-  let socketRefused = false;
+export async function openDocker(transports: DockerTransports, pingMs = PING_MS): Promise<Docker> {
+  const failures: Failures = {};
+  const through = async (agent: DockerAgent, root = false): Promise<Docker | null> => {
+    const answers = await works(await client(agent), pingMs);
+    if (root && answers === undefined) failures.rootTimedOut = true;
+    return answers ? diagnosing(agent, transports) : null;
+  };
   const openSocket = (): Promise<Duplex> =>
     transports.openSocket().catch((error: unknown) => {
-      socketRefused = error instanceof Error && isRefusal(error);
+      failures.socketRefused = error instanceof Error && isRefusal(error);
       throw error;
     });
   const socket = new DockerAgent(openSocket, transports.host, true);
@@ -166,9 +181,9 @@ export async function openDocker(transports: DockerTransports): Promise<Docker> 
   if (program !== null) {
     // An idle stream would take one of sshd's few sessions.
     const overStdio = (root: boolean) =>
-      through(new DockerAgent(() => transports.openStdio(program, root), transports.host, false));
+      through(new DockerAgent(() => transports.openStdio(program, root), transports.host, false), root);
     const stdio = (await overStdio(false)) ?? ((await transports.canRoot()) ? await overStdio(true) : null);
     if (stdio !== null) return stdio;
   }
-  throw await diagnose(transports, socketRefused);
+  throw await diagnose(transports, failures);
 }

@@ -12,6 +12,7 @@ import type { Host } from '../../../shared/topology/types.js';
 import { endpoint } from '../../../shared/values/index.js';
 import { sha256 } from '../../lib/sha256.js';
 import { DOCKER_SOCKET, openDocker } from '../docker/client.js';
+import { isNoAnswer } from '../no-answer.js';
 import type {
   Doubt,
   ExecOptions,
@@ -289,7 +290,8 @@ export class SshConnection implements HostConnection {
         try {
           await this.#elevate(await this.current());
           return true;
-        } catch {
+        } catch (error) {
+          if (isNoAnswer(error)) throw error;
           return false;
         }
       },
