@@ -1,7 +1,7 @@
 /** Reads the free space and inodes of a host's file systems. */
 import { cleanField } from '../../shared/clean.js';
 import type { Disk, HostHealth } from '../../shared/live/survey.js';
-import type { FreeSpace } from '../../shared/probes/disk.js';
+import { type FreeSpace, isDiskFull } from '../../shared/probes/disk.js';
 import {
   complete,
   type Gap,
@@ -52,12 +52,22 @@ case $found in *"$newline"*) found=\${found#*"$newline"}; lines df "\${found%%"$
 /** Returns the available bytes in the output of {@link dockerDiskScript}; 0 if it cannot be parsed. */
 export const dockerFreeBytes = (all: Sections): number => (parseDf(all.get('df')?.[0])?.free ?? 0) * 1024;
 
+/** Sets `root` to Docker's data directory, without asking Docker, which may be down. */
+const DOCKER_ROOT = `root=$(sed -n 's/.*"data-root" *: *"\\([^"]*\\)".*/\\1/p' /etc/docker/daemon.json 2>/dev/null)
+root=\${root:-/var/lib/docker}`;
+
+export const DOCKER_SPACE_SCRIPT = `${DOCKER_ROOT}
+${printSpace('docker-space', '"$root"')}`;
+
+/** Parses the output of {@link DOCKER_SPACE_SCRIPT}. The containers of agents cannot use the reserved blocks. */
+export const isDockerDiskFull = (all: Sections): boolean =>
+  parseSpace(all.get('docker-space'), 'agent').some(isDiskFull);
+
 /**
  * Arguments: the working directory, the prefix of the cluster's volumes, and an unmanaged agent's data directory. Each may be a file system
  * of its own, as may Docker's data directory. Only root can look inside the latter, so what is mounted there may be hidden.
  */
-export const DISKS_SCRIPT = `root=$(sed -n 's/.*"data-root" *: *"\\([^"]*\\)".*/\\1/p' /etc/docker/daemon.json 2>/dev/null)
-root=\${root:-/var/lib/docker}
+export const DISKS_SCRIPT = `${DOCKER_ROOT}
 mounted=
 while read -r _ at _; do
   case $at in "$root/volumes" | "$root/volumes/$2"*) [ -d "$at" ] && mounted="$mounted $at" || echo "hidden=$at" ;; esac

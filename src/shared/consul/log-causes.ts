@@ -189,7 +189,7 @@ const STARTING: readonly (Row & { readonly kind: StartFailure; readonly file?: s
     pattern: /no space left on device/,
     cause: (name) => ({
       message: msg`${asNode(name)} cannot write its data: the host's disk is full`,
-      hint: msg`Free up space on the host (check with \`df -h\` and \`docker system df\`), then restart the agent.`,
+      hint: msg`Free up space on the host (check with \`df -h\` and \`docker system df\`). Start the agent only if it is still down afterwards.`,
     }),
   },
   {

@@ -176,8 +176,9 @@ const hostFacts = z.object({
   privatePorts: privatePorts.exactOptional(),
   /** `program` is empty if the login user may not see it. */
   listeners: list(z.object({ port: number, program: name }), 100_000),
-  /** Why the host's containers cannot be listed, if Docker is installed. */
-  docker: z.enum(['stopped', 'denied']).optional(),
+  /** Why the host's containers cannot be listed, if Docker is installed. `slow`: a request reached its time limit. */
+  docker: z.enum(['stopped', 'denied', 'slow']).optional(),
+  dockerDiskFull: z.literal(true).exactOptional(),
 });
 
 /** `address` is the one by which the host was named. */

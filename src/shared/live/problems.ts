@@ -68,6 +68,7 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'version-unsupported': 'warning',
   'clock-apart': 'warning',
   'disk-filling': 'warning',
+  'metadata-empty': 'warning',
   'port-open': 'warning',
   'containers-blocked': 'warning',
   'env-file-outdated': 'warning',

@@ -85,9 +85,11 @@ const host = (problem: LiveProblem): Remedy[] => [
   problem.host === undefined ? place(problem) : { kind: 'host', host: problem.host },
 ];
 
-/** Returns the remedy that starts Docker where these problems found it stopped. */
+/** Returns the remedy that starts Docker where these problems found it stopped, unless a known cause must be removed first. */
 export function dockerStarts(problems: readonly LiveProblem[]): Remedy[] {
-  const hosts = problems.flatMap(({ host, dockerStopped }) => (dockerStopped ? (host ?? []) : []));
+  const hosts = problems.flatMap(({ host, dockerStopped, diagnosed }) =>
+    dockerStopped && !diagnosed ? (host ?? []) : [],
+  );
   return hosts.length === 0 ? [] : [{ kind: 'start-docker', hosts }];
 }
 
@@ -227,6 +229,7 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'certificate-not-loaded': (problem) => [log(problem)],
   'clock-apart': { manual: msg`Raftyard does not change the clocks of hosts.` },
   'disk-filling': { manual: msg`Raftyard does not delete other files on a host.` },
+  'metadata-empty': { manual: msg`Raftyard does not delete other files on a host.` },
 };
 
 /** Returns the remedies of a problem on its own. */

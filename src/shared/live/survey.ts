@@ -296,6 +296,8 @@ const host = z.object({
   renewed: reading(renewed).optional(),
   oldFiles: reading(list(oldFile, 1000)).optional(),
   keyring: reading(keyring).optional(),
+  /** The host's path of a server's empty server_metadata.json; absent if the server has no such file. */
+  emptyMetadata: reading(z.object({ path: name })).exactOptional(),
   /** What the firewall keeps from the host's containers. The service without a name is the resolver. */
   blocked: reading(
     list(z.object({ service: name, address: name, port: number, firewall: name, command: line }), 10_000),

@@ -188,6 +188,7 @@ export type LiveProblemCode =
   | 'version-unsupported'
   | 'clock-apart'
   | 'disk-filling'
+  | 'metadata-empty'
   | 'port-open'
   | 'keyring-differs'
   | 'old-file-changed'
@@ -269,7 +270,7 @@ export interface LiveProblem {
   readonly hint?: Message;
   /** Added by `status` and `watch`: commands that resolve or explain the problem, best first. */
   readonly remedies?: readonly string[];
-  /** For an agent that is down: its message names the cause, which its log or its files show. */
+  /** For an agent or Docker that is down: its message names the cause, which its log, its files or its disk show. */
   readonly diagnosed?: true;
   /** For `docker-unavailable`: Docker is stopped, rather than running and failing. */
   readonly dockerStopped?: true;

@@ -1,4 +1,4 @@
-/** When a file system counts as full. Preflight, status, adoption and doctor all use this limit. */
+/** When a file system counts as full, or nearly so. Preflight, status, adoption and doctor all use these limits. */
 
 /** A file system rejects writes before its last block is used. */
 const LEAST_KIB = 256;
@@ -16,3 +16,11 @@ export const lacksInodes = ({ freeInodes = LEAST_INODES }: FreeSpace): boolean =
 
 export const isDiskFull = (space: FreeSpace): boolean =>
   (space.free ?? LEAST_KIB) < LEAST_KIB || lacksInodes(space);
+
+const LOW_KIB = 1024 ** 2;
+/** One image can have thousands of files. */
+const LOW_INODES = 10_000;
+
+/** Returns whether a file system will soon be full. */
+export const isDiskLow = ({ free = LOW_KIB, freeInodes = LOW_INODES }: FreeSpace): boolean =>
+  free < LOW_KIB || freeInodes < LOW_INODES;

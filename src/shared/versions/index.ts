@@ -2,6 +2,7 @@
 export * from './advice.js';
 export * from './advisories.js';
 export * from './capabilities.js';
+export * from './metadata-issue.js';
 export * from './outdated.js';
 export * from './releases.js';
 export * from './rpc-issue.js';

@@ -61,6 +61,7 @@ it('leaves only old files, clocks, disks, and the choice of DNS settings or betw
     'old-file-changed',
     'clock-apart',
     'disk-filling',
+    'metadata-empty',
   ]);
 });
 

@@ -22,6 +22,7 @@ import { keepAnonymousToken } from './anonymous-token.js';
 import { type GateContext, pollInStep } from './context.js';
 import { type CheckOptions, withApplicationCheck } from './continuity/index.js';
 import { verifyOrRollBack } from './continuity/rollback.js';
+import { refuseEmptyMetadata } from './empty-metadata.js';
 import { type LogPosition, LostLog, lossEvidence } from './raft-log.js';
 
 /** How long to wait until quorum holds without a server, in milliseconds. */
@@ -355,6 +356,7 @@ export async function rollingRestart(
       context,
       node,
       async (applications) => {
+        await refuseEmptyMetadata(context, node);
         await cycle(() => applications.refresh());
         await verifyOrRollBack(applications, restoreFiles && { run: () => cycle(restoreFiles) });
       },

@@ -2,13 +2,16 @@
 import type Docker from 'dockerode';
 import type { LogCause } from '../../../shared/consul/index.js';
 import { CLUSTER_LABEL, NODE_LABEL } from '../../../shared/desired/labels.js';
-import { type ErrorCode, RaftyardError } from '../../../shared/errors.js';
+import { RaftyardError } from '../../../shared/errors.js';
 import type { ObservedContainer } from '../../../shared/live/evidence.js';
 import type { ContainerState } from '../../../shared/live/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Host, Node, Topology } from '../../../shared/topology/types.js';
+import { orNull } from '../../host/docker/errors.js';
+import { isNoAnswer } from '../../host/no-answer.js';
 import type { HostConnection } from '../../host/types.js';
 import { inTime } from '../../lib/wait.js';
+import { eachContainer } from '../../probes/container/each-container.js';
 import { whyExited } from '../agents/last-log-lines.js';
 import type { Observer } from './observer.js';
 
@@ -16,11 +19,26 @@ const TIMEOUT_MS = 10_000;
 
 export const isInDocker = ({ unmanaged }: Host): boolean => (unmanaged?.form ?? 'container') === 'container';
 
+/** If Docker restarts a container on a full disk, it cannot store the new state, and keeps listing it as restarting. */
+async function stateOf(docker: Docker, { Id }: Docker.ContainerInfo): Promise<string | undefined> {
+  const info = await orNull(
+    docker.getContainer(Id).inspect({ abortSignal: AbortSignal.timeout(TIMEOUT_MS) }),
+  );
+  return info?.State.Status;
+}
+
 /** Returns all containers of a host. @throws Docker's errors, and those of the connection */
 export async function containersOn(connection: HostConnection): Promise<readonly Docker.ContainerInfo[]> {
   const docker = await connection.docker();
   // Docker's channel does not detect a partitioned host.
-  return await docker.listContainers({ all: true, abortSignal: AbortSignal.timeout(TIMEOUT_MS) });
+  const listed = await docker.listContainers({ all: true, abortSignal: AbortSignal.timeout(TIMEOUT_MS) });
+  const isAgent = ({ Labels, Names }: Docker.ContainerInfo): boolean =>
+    Labels?.[CLUSTER_LABEL] !== undefined || Names.includes(`/${connection.host.unmanaged?.container}`);
+  const doubtful = listed.filter((entry) => entry.State === 'restarting' && isAgent(entry));
+  const states = new Map(
+    await eachContainer(doubtful, async (entry) => [entry, await stateOf(docker, entry)] as const),
+  );
+  return listed.map((entry) => ({ ...entry, State: states.get(entry) ?? entry.State }));
 }
 
 /** Returns the running containers of a cluster's servers. */
@@ -65,11 +83,7 @@ export async function dataVolumes(
   return (Volumes ?? []).map(({ Name }) => Name).filter((name) => !anonymous || /^[\da-f]{64}$/.test(name));
 }
 
-/** The errors that a lost host and a faulty Docker have in common. */
-const NO_ANSWER: ReadonlySet<ErrorCode> = new Set(['connection-lost', 'timeout']);
 const SSH_PROBE_MS = 5000;
-
-const isNoAnswer = (error: unknown): boolean => error instanceof RaftyardError && NO_ANSWER.has(error.code);
 
 /** An SSH connection outlives its host until the keepalive ends it, and a command may also wait for a new connection. */
 async function isSilent(connection: HostConnection): Promise<boolean> {
@@ -81,7 +95,8 @@ async function isSilent(connection: HostConnection): Promise<boolean> {
 async function blameHostOrDocker(connection: HostConnection, error: unknown): Promise<never> {
   const isHostLost = isNoAnswer(error) && (await isSilent(connection));
   if (!isHostLost) throw error;
-  throw new RaftyardError('host-unreachable', msg`SSH does not respond`, {
+  throw new RaftyardError('host-unreachable', msg`SSH did not respond within ${SSH_PROBE_MS / 1000} s`, {
+    hint: msg`The host may be overloaded or down.`,
     host: connection.host.name,
     retryable: true,
     cause: error,

@@ -25,12 +25,14 @@ import { msg } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Host, Node } from '../../../shared/topology/types.js';
 import { sameAddress } from '../../../shared/values/index.js';
+import { emptiesMetadata } from '../../../shared/versions/index.js';
 import { expiryOf } from '../../consul/certificates.js';
 import type { HostConnection } from '../../host/types.js';
 import { bundleExpiry, certificatesIn } from '../../probes/certificates/pem.js';
 import { readRenewed } from '../../probes/certificates/renewed.js';
 import { type FileReader, throughDocker, throughMounts } from '../../probes/container/mounted-files.js';
 import { hostPathIn } from '../../probes/container/mounts.js';
+import { emptyMetadataIn, emptyMetadataOnHost } from '../../probes/data-directory/empty-metadata.js';
 import { ignoresKeyringFiles, readKeyring } from '../../probes/data-directory/keyring.js';
 import { nodeIdIn } from '../../probes/data-directory/raft-data.js';
 import { readHostFiles } from '../../probes/host-files.js';
@@ -125,6 +127,26 @@ async function readOwnKeyring({
   return keyring
     ? complete(keyring)
     : unavailable(failureOf(read) ?? { cause: 'failed', reason: msg`the keyring file cannot be read` });
+}
+
+/** Only a server that responds is read: the log of one that fails on the file already names it. */
+async function readEmptyMetadata(visit: Visit): Promise<HostSurvey['emptyMetadata']> {
+  const { observer, signal, host, node, source } = visit;
+  const self = node.role === 'server' ? visibleIn(await visit.selfOf(source)) : undefined;
+  if (self === undefined || !emptiesMetadata(self.version) || !self.paths.data.startsWith('/'))
+    return undefined;
+  const { topology, readsAsRoot } = observer.access;
+  const found = await observer.on(host.name, signal, async (connection) => {
+    if (!isInDocker(host))
+      return await emptyMetadataOnHost(scriptRunner(connection, readsAsRoot), self.paths.data);
+    const container = containerOf(await visit.containers(connection), topology.id, {
+      ...node,
+      ...host.unmanaged,
+    });
+    return container && (await emptyMetadataIn(visit.files(connection), container, self.paths.data));
+  });
+  if (found.state !== 'complete') return unavailable(found.gap);
+  return found.value === undefined ? undefined : complete({ path: found.value });
 }
 
 /** Returns the host's path of an imported agent's data; undefined if that is among Docker's own data. */
@@ -258,9 +280,10 @@ async function surveyHost(
     ]);
   const mayBeOpen =
     visibleIn(health)?.isPublic && host.unmanaged === undefined && !observer.options.skipsLabeled;
-  const [data, publicServices] = await Promise.all([
+  const [data, publicServices, emptyMetadata] = await Promise.all([
     visit && readServerData(round, visit, visibleIn(health)),
     visit && mayBeOpen && readPublicServices(round, visit.place),
+    visit && readEmptyMetadata(visit),
   ]);
   return {
     host: host.name,
@@ -284,6 +307,7 @@ async function surveyHost(
     ...(containerDns && { containerDns }),
     ...(blocked && { blocked }),
     ...(publicServices && { publicServices }),
+    ...(emptyMetadata && { emptyMetadata }),
   };
 }
 

@@ -6,7 +6,7 @@ import { entry, faultOrRisk } from './entry.js';
 export const START_CODES = {
   'disk-full': entry(
     msg`The disk with the data is full`,
-    msg`Free up space, then restart the agent.`,
+    msg`Free up space. Start the agent only if it is still down afterwards.`,
     'no space left on device',
   ),
   'disk-read-only': entry(
@@ -81,7 +81,7 @@ export const START_CODES = {
   ),
   'docker-unavailable': entry(
     msg`Docker does not run or respond`,
-    msg`Start Docker.`,
+    msg`Start Docker. If it does not keep running, journalctl -u docker -n 20 shows why.`,
     'Cannot connect to the Docker daemon',
   ),
   'agent-paused': entry(msg`The agent is paused`, msg`Resume it.`),

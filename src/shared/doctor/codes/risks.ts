@@ -89,6 +89,10 @@ export const CLUSTER_RISKS = {
     'rpc error making call: EOF',
   ),
   'disk-filling': entry(msg`A disk is nearly full`, msg`Free up space.`),
+  'metadata-empty': entry(
+    msg`A server cannot start again, because its server_metadata.json is empty`,
+    msg`Delete that file.`,
+  ),
   'clock-apart': entry(msg`A host’s clock is wrong`, msg`Turn on time synchronization.`),
   'autopilot-unhealthy': entry(msg`A server lags behind`, msg`Check its disk and its network.`),
   'not-a-voter': entry(

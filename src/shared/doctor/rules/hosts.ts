@@ -2,6 +2,7 @@
 import { failureOf } from '../../live/evidence.js';
 import type { InspectedHost } from '../../live/inspection.js';
 import type { LiveProblem } from '../../live/types.js';
+import { FREE_SPACE_THEN_START } from '../../plan/checks/vitals.js';
 import { visibleIn } from '../../reading.js';
 import { msg, type Text } from '../../text/index.js';
 import { addressOf, isIpAddress, isLoopback, sameAddress } from '../../values/index.js';
@@ -55,6 +56,36 @@ function soleMissing(c: Case, host: InspectedHost) {
 
 const asMessage = (text: Text) => msg`${text}`;
 
+/** Returns why Docker runs no agent on a host; undefined if Docker works. */
+function dockerCause(c: Case, { name, facts }: InspectedHost): Omit<Cause, 'datacenter'> | undefined {
+  const { docker, dockerDiskFull } = visibleIn(facts) ?? {};
+  if (docker !== 'stopped' && docker !== 'slow') return undefined;
+  const silence = observed(name, facts.at, msg`Docker is installed, but its socket gives no answer`);
+  const doubt = c.evidence.inspection.target === 'hosts' && { likely: true as const };
+  if (docker === 'slow')
+    return {
+      ...doubt,
+      code: 'docker-unavailable',
+      message: msg`Docker on ${name} did not respond in time`,
+      evidence: [silence],
+      next: msg`The host may be overloaded. Try again, or see \`journalctl -u docker\`.`,
+    };
+  if (dockerDiskFull)
+    return {
+      ...doubt,
+      code: 'disk-full',
+      message: msg`Docker on ${name} does not run, and its disk is full`,
+      evidence: [silence],
+      next: FREE_SPACE_THEN_START,
+    };
+  return {
+    ...doubt,
+    code: 'docker-unavailable',
+    message: msg`Docker on ${name} does not run or respond, and no agent runs there`,
+    evidence: [silence],
+  };
+}
+
 function hostCause(c: Case, host: InspectedHost): Cause | undefined {
   const { name, facts } = host;
   const own = c.agents.filter((agent) => agent.host === name);
@@ -84,14 +115,8 @@ function hostCause(c: Case, host: InspectedHost): Cause | undefined {
     };
   // A list of hosts may include machines that never had an agent.
   if (place.node === undefined && c.agents.length > 0 && isOut.length === 0) return undefined;
-  if (visibleIn(facts)?.docker === 'stopped')
-    return {
-      ...common,
-      code: 'docker-unavailable',
-      message: msg`Docker on ${name} does not run or respond, and no agent runs there`,
-      ...(c.evidence.inspection.target === 'hosts' && { likely: true }),
-      evidence: [observed(name, facts.at, msg`Docker is installed, but its socket gives no answer`)],
-    };
+  const ofDocker = dockerCause(c, host);
+  if (ofDocker !== undefined) return { ...common, ...ofDocker };
   return {
     ...common,
     code: 'no-agent',

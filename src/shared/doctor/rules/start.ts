@@ -3,6 +3,8 @@
 import { startFailureIn } from '../../consul/log-causes.js';
 import type { LogEntry } from '../../live/inspection.js';
 import { isAboutList } from '../../live/problems.js';
+import { fullDiskEffects } from '../../live/rules/disks.js';
+import { FREE_DOCKER_SPACE } from '../../plan/checks/vitals.js';
 import { isDiskFull, lacksInodes } from '../../probes/disk.js';
 import { visibleIn } from '../../reading.js';
 import { keepCase, type Message, msg } from '../../text/index.js';
@@ -52,6 +54,12 @@ function fatalLines({ seen, runtime }: Agent): LogEntry[] {
 const isFull = ({ data }: Agent): boolean | undefined =>
   data?.free === undefined ? undefined : isDiskFull(data);
 
+/** Returns the advice for an agent that keeps running on a full disk. */
+function whileFull({ runtime, isServer }: Agent): Message {
+  const freeing = runtime?.container === undefined ? msg`Free up space.` : FREE_DOCKER_SPACE;
+  return msg`${freeing} ${fullDiskEffects(isServer)}`;
+}
+
 function diskCause(c: Case, agent: Agent): Cause | undefined {
   const { node, data, runtime } = agent;
   const path = runtime?.dataDir ?? 'data_dir';
@@ -86,6 +94,7 @@ function diskCause(c: Case, agent: Agent): Cause | undefined {
       ),
       ...quoted(agent, /no space left/),
     ],
+    next: agent.responds ? whileFull(agent) : undefined,
     explains,
   });
 }

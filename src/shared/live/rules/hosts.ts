@@ -1,18 +1,16 @@
 /** Rules on hosts: their logins, containers, disks, clocks and ports. */
 
 import { API_PORT } from '../../consul/ports.js';
-import { groupBy } from '../../group-by.js';
 import { adoptionAdvice } from '../../plan/adopted/unfinished.js';
-import { clockOf, diskOf } from '../../plan/checks/vitals.js';
+import { clockOf, FREE_SPACE_THEN_START } from '../../plan/checks/vitals.js';
 import { ABANDON_HINT, FINISH_OR_ABANDON, hasUnreadList } from '../../plan/cluster/peer-lists.js';
-import { isDiskFull } from '../../probes/disk.js';
-import { visibleIn } from '../../reading.js';
-import { asAgent, type Message, msg, sizeText, suggest } from '../../text/index.js';
-import { failureOf, NO_LOGIN, PENDING } from '../evidence.js';
+import { type Gap, visibleIn } from '../../reading.js';
+import { asAgent, type Message, msg, suggest } from '../../text/index.js';
+import { failureOf, NO_LOGIN } from '../evidence.js';
 import { problem } from '../problems.js';
-import type { Disk } from '../survey.js';
 import type { ContainerState, LiveProblem } from '../types.js';
 import { adoptingHosts } from './adopted.js';
+import { DISK_RULE, fullDockerDisk, METADATA_RULE } from './disks.js';
 import { type Cluster, eachHost, nodesByHost, rule, wholeCluster } from './rule.js';
 import { lostServerHint } from './split.js';
 
@@ -23,33 +21,21 @@ const STOPPED: Readonly<Record<Exclude<ContainerState, 'running'>, (node: string
   paused: (node) => msg`the container of ${asAgent(node)} is paused`,
 };
 
-/** It is an error if the agent cannot store its data, even while it still responds. */
-function fullDisk(
-  place: { datacenter: string; host: string },
-  { mount, holds, unit, free }: Disk,
-): LiveProblem {
-  const message =
-    unit === 'k'
-      ? msg`${place.host}: the disk at ${mount} is full`
-      : free === 0
-        ? msg`${place.host}: the disk at ${mount} is full: no inodes are left`
-        : msg`${place.host}: the disk at ${mount} is full: almost no inodes are left`;
-  return holds === 'workdir'
-    ? problem(
-        'disk-filling',
-        place,
-        message,
-        msg`Free up some space. Until then, no configuration or daily snapshot can be written there.`,
-      )
-    : {
-        ...problem(
-          'disk-filling',
-          place,
-          message,
-          msg`Free up some space. Until then, Consul cannot store data there.`,
-        ),
-        severity: 'error',
-      };
+/** Docker cannot start on a full disk, and its own error then blames its storage driver. */
+function stoppedDocker(cluster: Cluster, place: { datacenter: string; host: string }, gap: Gap): LiveProblem {
+  const { host } = place;
+  const full = fullDockerDisk(cluster, host);
+  if (full === undefined)
+    return {
+      ...problem('docker-unavailable', place, msg`${host}: ${gap.reason}`, gap.hint),
+      dockerStopped: true,
+    };
+  const message = msg`${host}: ${gap.reason}, and the disk at ${full.mount} is full`;
+  return {
+    ...problem('docker-unavailable', place, message, FREE_SPACE_THEN_START),
+    dockerStopped: true,
+    diagnosed: true,
+  };
 }
 
 /** An apply is blocked during an adoption, and the old agent may run in place of the container. */
@@ -102,12 +88,7 @@ export const HOST_RULES = [
     check: (_, { name, login, container, node, place }, cluster) => {
       const [ofLogin, ofDocker] = [failureOf(login), failureOf(container)];
       if (ofLogin === undefined && ofDocker?.code === 'docker-not-running')
-        return [
-          {
-            ...problem('docker-unavailable', place, msg`${name}: ${ofDocker.reason}`, ofDocker.hint),
-            dockerStopped: true,
-          },
-        ];
+        return [stoppedDocker(cluster, place, ofDocker)];
       const found = ofLogin
         ? problem(
             'host-unreachable',
@@ -143,35 +124,8 @@ export const HOST_RULES = [
       },
     ],
   }),
-  rule({
-    subject: msg`disks`,
-    codes: ['disk-filling'],
-    over: eachHost,
-    needs: ({ health }) => ({ health, disks: visibleIn(health)?.disks ?? PENDING }),
-    acceptsPartial: true,
-    check: ({ health, disks }, { host, place }) => {
-      const full = disks.filter(({ free, unit }) =>
-        isDiskFull(unit === 'k' ? { free } : { freeInodes: free }),
-      );
-      const own = disks.find(({ holds, unit }) => holds === 'agent' && unit === 'k');
-      const { problem: low, hint } = diskOf(
-        own === undefined ? health.vitals : { diskFreeBytes: own.free * 1024 },
-      );
-      return [
-        ...[...groupBy(full, ({ mount }) => mount).values()].map(([disk]) => fullDisk(place, disk)),
-        low &&
-          full.every(({ holds }) => holds === 'workdir') &&
-          problem(
-            'disk-filling',
-            place,
-            own === undefined
-              ? msg`${host}: ${low}`
-              : msg`${host}: only ${sizeText(own.free * 1024)} are free at ${own.mount}`,
-            hint,
-          ),
-      ];
-    },
-  }),
+  DISK_RULE,
+  METADATA_RULE,
   rule({
     subject: [msg`clocks`, msg`open ports`],
     codes: ['clock-apart', 'port-open'],

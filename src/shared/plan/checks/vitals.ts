@@ -1,10 +1,17 @@
 /** Clock and disk checks of a host, for preflight and status. Pure. */
-import { type Message, msg } from '../../text/index.js';
+import { isDiskLow } from '../../probes/disk.js';
+import { type Message, msg, sizeText } from '../../text/index.js';
 import type { ReachableFacts } from '../facts.js';
 
 /** Gossip and Raft tolerate more, but logs and TLS certificates do not. */
 const CLOCK_LIMIT_MS = 500;
-const DISK_LIMIT = 1024 ** 3;
+const GIB = 1024 ** 3;
+
+/** Not `docker system prune`, which also deletes stopped containers, such as an agent that Docker could not restart. */
+export const FREE_DOCKER_SPACE = msg`Free up space. Old images and containers’ logs usually take the most: see \`docker system df\`, and delete unused images with \`docker image prune\`.`;
+
+/** No command of Docker works while it is down, and a start on a full disk can damage a server’s data. */
+export const FREE_SPACE_THEN_START = msg`Free up space first; containers’ logs are often the largest files. Then start Docker with \`systemctl start docker\`.`;
 
 export type HostVitals = Pick<ReachableFacts, 'clockOffsetMs' | 'latencyMs' | 'diskFreeBytes'>;
 
@@ -35,8 +42,8 @@ export function clockOf({
 export function diskOf({
   diskFreeBytes,
 }: Pick<HostVitals, 'diskFreeBytes'>): Finding & { readonly gib: string } {
-  const gib = (diskFreeBytes / DISK_LIMIT).toFixed(1);
-  const hint = msg`Free up some space: Raft logs and snapshots grow.`;
-  if (diskFreeBytes >= DISK_LIMIT) return { gib, hint };
-  return { gib, hint, problem: msg`Only ${gib} GiB free for Docker's data` };
+  const gib = (diskFreeBytes / GIB).toFixed(1);
+  const hint = FREE_DOCKER_SPACE;
+  if (!isDiskLow({ free: diskFreeBytes / 1024 })) return { gib, hint };
+  return { gib, hint, problem: msg`Only ${sizeText(diskFreeBytes)} free for Docker's data` };
 }

@@ -7,7 +7,7 @@
 import { imageFamily } from '../../consul/index.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { commandLine } from '../../shell/quote.js';
-import { type Message, msg, offering } from '../../text/index.js';
+import { asNode, type Message, msg, offering } from '../../text/index.js';
 import { has } from '../../versions/index.js';
 import type { Lane, PlanBuilder } from '../builder.js';
 import type { ContainerFacts, Facts } from '../facts.js';
@@ -22,6 +22,12 @@ const DEFAULT_HOURS = 168;
 const TOGETHER_S = 24 * 3600;
 
 const HOUR_S = 3600;
+
+/** Describes an empty {@link SERVER_METADATA}, with which no server starts. @param path its path on the host */
+export const emptyMetadataText = (node: string, path: string): { message: Message; hint: Message } => ({
+  message: msg`${asNode(node)} cannot start again: its server_metadata.json is empty, as after a full disk`,
+  hint: msg`On its host, run \`${commandLine(['rm', path])}\` as root. The server needs no restart, and writes the file again.`,
+});
 
 /** Returns the hours of a value such as `720h`; Consul's default if undefined. */
 export const rejoinHours = (written: string | undefined): number =>

@@ -1,6 +1,8 @@
 /** Decides whether Raftyard can install Docker on a host. Pure. */
 
+import { isDiskFull } from '../../probes/disk.js';
 import { type Message, msg, suggest, type Text } from '../../text/index.js';
+import { FREE_SPACE_THEN_START } from '../checks/vitals.js';
 import type { ReachableFacts } from '../facts.js';
 import type { InstallerFacts } from '../operation-data/install-docker.js';
 
@@ -10,6 +12,8 @@ export const withoutDocker = ({ dockerProblem, installer }: ReachableFacts): Ins
 
 /** Returns the hint for a host whose Docker cannot be used; it offers the installation if the host is a candidate. */
 export function dockerHint(facts: ReachableFacts): Text | undefined {
+  const isStopped = facts.dockerProblem?.code === 'docker-not-running';
+  if (isStopped && isDiskFull({ free: facts.diskFreeBytes / 1024 })) return FREE_SPACE_THEN_START;
   const host = withoutDocker(facts);
   return host?.manager !== undefined && host.engine === undefined && facts.systemd
     ? msg`Let Raftyard install Docker${suggest('install-docker')}, or install it yourself.`

@@ -99,8 +99,17 @@ describe('a host', () => {
       ['data-i=/dev/sda1 64 49 15 77% /srv'],
       ['error host-node1: the disk at /srv is full: almost no inodes are left'],
     ],
-    [['data-i=/dev/sda1 0 0 0 - /', 'data-i=/dev/sda1 0 0 0 0% /', 'data-k=tmpfs 9000 10 8990 1% /'], []],
-  ])('names each full disk once: %j', async (lines, expected) => {
+    [
+      ['data-i=/dev/sda1 0 0 0 - /', 'data-i=/dev/sda1 0 0 0 0% /', 'data-k=tmpfs 9000000 10 8999990 1% /'],
+      [],
+    ],
+    [['data-i=/dev/sda1 262144 252145 9999 97% /'], ['warning host-node1: only 9999 inodes are free at /']],
+    [['data-i=/dev/sda1 262144 252144 10000 97% /'], []],
+    [
+      ['data-k=/dev/sdb1 4000000 3952000 48000 99% /srv'],
+      ['warning host-node1: only 49.2 MB are free at /srv'],
+    ],
+  ])('names each full or nearly full disk once: %j', async (lines, expected) => {
     expect(await hostProblems(answer(0, 5_000_000, ...lines))).toEqual(expected);
   });
 
@@ -134,7 +143,7 @@ describe('a host', () => {
     const now = Math.round(Date.now() / 1000);
     expect(await hostProblems(answer(0, 5_000_000, `snapshot-folder=${now}`))).toEqual([]);
     expect(await hostProblems(answer(-90_000, 100_000))).toEqual([
-      "warning host-node1: Only 0.1 GiB free for Docker's data",
+      "warning host-node1: Only 102.4 MB free for Docker's data",
       "warning host-node1: Its clock is 90 s behind this computer's",
     ]);
     expect(await hostProblems(answer(0, 5_000_000, `snapshot-failed=${now}`))).toEqual([

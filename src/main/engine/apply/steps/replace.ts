@@ -12,6 +12,7 @@ import { setRestartPolicy } from '../../../host/docker/restart-policy.js';
 import type { Action, StepContext } from '../context.js';
 import { type ApplicationCheck, withApplicationCheck } from '../continuity/index.js';
 import { verifyOrRollBack } from '../continuity/rollback.js';
+import { refuseEmptyMetadata } from '../empty-metadata.js';
 import {
   isAgentHealthy,
   prepareToStop,
@@ -131,6 +132,9 @@ async function replaceNow(
     // Docker cannot read a container while it restarts it. The new one is checked in any case, before it starts.
     await assertReadsLog(context, desired, old, version).catch((error: unknown) =>
       error instanceof RaftyardError ? restoreOldFiles(context, error) : undefined,
+    );
+    await refuseEmptyMetadata(context, context.step.node ?? '', oldId).catch((error: unknown) =>
+      restoreOldFiles(context, error),
     );
     const options = await optionsOnHost(context, desired).catch((error: unknown) =>
       restoreOldFiles(context, error),

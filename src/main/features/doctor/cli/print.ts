@@ -34,6 +34,7 @@ const PRESSING: readonly FindingCode[] = [
   'adoption-unfinished',
   'certificate-ends',
   'disk-filling',
+  'metadata-empty',
 ];
 const DAY_MS = 86_400_000;
 

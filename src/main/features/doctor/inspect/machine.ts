@@ -21,6 +21,7 @@ import {
   type UnitState,
 } from '../../../probes/agent/stopped.js';
 import { CLOCK_SCRIPT, clockOffset } from '../../../probes/clock.js';
+import { DOCKER_SPACE_SCRIPT, isDockerDiskFull } from '../../../probes/disks.js';
 import {
   ADDRESSES_SCRIPT,
   LISTENERS_SCRIPT,
@@ -39,6 +40,7 @@ if grep -qsx firewalld /proc/[0-9]*/comm; then echo firewall=firewalld
 elif grep -qsx ENABLED=yes /etc/ufw/ufw.conf; then echo firewall=ufw; fi
 for chain in INPUT OUTPUT; do iptables -w 1 -S $chain; done 2>/dev/null | grep -E -- '-j (DROP|REJECT)' | sed -n '1,100s/^/denial=/p'
 ${PRIVATE_PORTS_SCRIPT}
+${DOCKER_SPACE_SCRIPT}
 ${UNITS_SCRIPT}
 exit 0`;
 
@@ -91,7 +93,8 @@ async function readDocker(connection: HostConnection) {
   const engine = await inTime(DOCKER_MS, attempt(connection.docker()));
   const docker = engine && visibleIn(engine);
   if (docker) return { stopped: await stoppedContainers(connection, docker) };
-  const code = engine && failureOf(engine)?.code;
+  const code = engine === undefined ? 'timeout' : failureOf(engine)?.code;
+  if (code === 'timeout') return { stopped: [], docker: 'slow' as const };
   if (code === 'docker-not-installed') return { stopped: [] };
   return { stopped: [], docker: code === 'docker-denied' ? ('denied' as const) : ('stopped' as const) };
 }
@@ -138,6 +141,7 @@ export async function readMachine(connection: HostConnection, signal: AbortSigna
       ...(privatePorts.length > 0 && { privatePorts }),
       listeners: parseListeners(all).map(({ port, process = '' }) => ({ port, program: process })),
       docker,
+      ...(isDockerDiskFull(all) && { dockerDiskFull: true as const }),
     },
     agents: [
       ...running.filter((agent) => !isOfContainer(agent)).map((agent) => ({ ...agent, unit: unitOf(agent) })),
