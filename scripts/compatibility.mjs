@@ -51,6 +51,7 @@ function commitNow() {
 /** Starts hosts with the given Consul. @returns the names of their images */
 async function startHosts(files, suite) {
   const { rangeUp } = await import('../dist/main/range/index.js');
+  /** @param {import('../src/main/range/types.js').RangeProgress} progress */
   const onProgress = ({ title, detail }) =>
     console.log(detail === undefined ? `${title}` : `${title}: ${detail}`);
   try {
@@ -135,7 +136,7 @@ await main(async () => {
   await setUp();
   try {
     const files = [...consul, ...second];
-    const images = await startHosts(files, suite);
+    const images = [...(await startHosts(files, suite))];
     // The range's built-in Consul is listed after the supplied ones.
     const stops = images.splice(consul.length, second.length);
     const [first] = images;

@@ -21,6 +21,7 @@ import { setUp } from './lib/setup.mjs';
 const document = join(root, 'demo.raftyard');
 const pictures = join(root, 'demo-pictures');
 const range = 'default';
+/** @returns {[string, string[]]} */
 const raftyard = (...argv) => [process.execPath, ['bin/raftyard.js', ...argv]];
 const words = process.argv.slice(2);
 const cli = words.includes('--cli');

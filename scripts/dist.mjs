@@ -8,7 +8,8 @@ import { heading, main, root, Stop } from './lib/run.mjs';
 import { setUp } from './lib/setup.mjs';
 
 /** Returns the electron-builder options for the update feed; without one, installed apps do not check for updates. */
-function feed({ RAFTYARD_UPDATE_URL: url, RAFTYARD_UPDATE_GITHUB: github }) {
+function feed() {
+  const { RAFTYARD_UPDATE_URL: url, RAFTYARD_UPDATE_GITHUB: github } = process.env;
   if (url && github) throw new Stop('Set either RAFTYARD_UPDATE_URL or RAFTYARD_UPDATE_GITHUB, not both.');
   if (url) {
     if (!/^https:\/\/\S+$/.test(url)) throw new Stop('RAFTYARD_UPDATE_URL must begin with https://');
@@ -25,7 +26,7 @@ function feed({ RAFTYARD_UPDATE_URL: url, RAFTYARD_UPDATE_GITHUB: github }) {
 
 await main(async () => {
   const words = process.argv.slice(2);
-  const publish = feed(process.env);
+  const publish = feed();
   heading('1/2  Setup: npm dependencies and build');
   await setUp();
   heading('2/2  Packages');

@@ -17,7 +17,7 @@ const { output } = await cruise(
   options.enhancedResolveOptions,
   { tsConfig: extractTSConfig(options.tsConfig.fileName) },
 );
-const { modules, summary } = output;
+const { modules, summary } = /** @type {import('dependency-cruiser').ICruiseResult} */ (output);
 const files = modules.filter(({ source }) => source.startsWith('src/')).length;
 const imports = modules.flatMap(({ dependencies }) => dependencies);
 const unresolved = imports.filter(({ couldNotResolve }) => couldNotResolve).length;

@@ -39,6 +39,8 @@ const called = new Set();
 /** The calls that ask for a production cluster's name, or write a run to the journal. The import rules protect the locks. */
 const RUNNER_ONLY = /(?<!#)\bconfirmName$|[jJ]ournal(\(.*\))?\.(run|progress)$/s;
 
+const calleeOf = ({ expression }) => expression.name ?? expression;
+
 function collectCalls(source) {
   const visit = (node) => {
     if (
@@ -48,7 +50,7 @@ function collectCalls(source) {
     )
       report(source, node, 'only the runner may confirm or record a change');
     if (ts.isCallExpression(node) && node.arguments[0] !== undefined && ts.isStringLiteral(node.arguments[0]))
-      called.add(`${(node.expression.name ?? node.expression).getText()} ${node.arguments[0].text}`);
+      called.add(`${calleeOf(node).getText()} ${node.arguments[0].text}`);
     ts.forEachChild(node, visit);
   };
   visit(source);
@@ -66,7 +68,9 @@ function deadChannels(source) {
   };
   const visit = (node) => {
     if (ts.isVariableDeclaration(node) && /^channels$|Channels$/.test(node.name.getText()))
-      for (const channel of node.initializer.properties.filter(ts.isPropertyAssignment))
+      for (const channel of /** @type {ts.ObjectLiteralExpression} */ (node.initializer).properties.filter(
+        ts.isPropertyAssignment,
+      ))
         check(channel, 'call');
     if (ts.isInterfaceDeclaration(node) && node.name.text === 'Events')
       for (const event of node.members) check(event, 'send', 'listen');

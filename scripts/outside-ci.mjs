@@ -6,7 +6,7 @@ import { root } from './lib/run.mjs';
 import { outsideCi } from './lib/test-areas.mjs';
 
 for (const folder of ['tests/story', 'tests/integration', 'tests/e2e', 'tests/packaging'])
-  for (const name of readdirSync(join(root, folder), { recursive: true }).sort()) {
+  for (const name of readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).sort()) {
     const file = join(folder, name);
     const found = name.endsWith('.ts') ? outsideCi(readFileSync(join(root, file), 'utf8')) : [];
     if (found.length > 0) console.log(file);

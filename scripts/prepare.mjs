@@ -10,7 +10,8 @@ import { checkNode, dependencies } from './lib/setup.mjs';
  * package's directory with a link to the clone. npm would then unpack into the clone and delete it. This restores the directory.
  * Source: https://github.com/npm/cli/issues/3692
  */
-function restoreGlobalDirectory({ npm_config_global_prefix: prefix, _PACOTE_NO_PREPARE_: nested }) {
+function restoreGlobalDirectory() {
+  const { npm_config_global_prefix: prefix, _PACOTE_NO_PREPARE_: nested } = process.env;
   if (prefix === undefined || nested !== undefined || !basename(root).startsWith('git-clone')) return;
   const installed = join(prefix, process.platform === 'win32' ? '' : 'lib', 'node_modules', 'raftyard');
   if (!existsSync(installed) || !lstatSync(installed).isSymbolicLink()) return;
@@ -23,5 +24,5 @@ await main(async () => {
   checkNode();
   await dependencies();
   await npm('The build', ['run', '--silent', '--global=false', '--location=project', 'build:main']);
-  restoreGlobalDirectory(process.env);
+  restoreGlobalDirectory();
 });

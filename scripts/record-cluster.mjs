@@ -15,6 +15,7 @@ import { readTopology } from '../dist/shared/topology/index.js';
 const [document, out, vault, passphrase] = process.argv.slice(2);
 const text = readFileSync(document, 'utf8');
 const { topology } = readTopology(text);
+if (topology === undefined) throw new Error(`${document} is not a valid document`);
 const secrets =
   vault === undefined ? undefined : await ClusterSecrets.of(topology, await Vault.open(vault, passphrase));
 const nobody = { hostKey: async () => false, secret: async () => null };
@@ -25,7 +26,7 @@ try {
   const digests = {};
   const known = secrets?.forPlan();
   const digest = (template) => {
-    const value = known.digest(template);
+    const value = known?.digest(template);
     digests[createHash('sha256').update(template).digest('hex')] = value ?? null;
     return value;
   };

@@ -56,6 +56,7 @@ async function loadProgram(folder) {
   // d311c59 imports ssh-config, which is no longer installed. Declaring the commands does not call it.
   const empty = join(folder, 'empty.js');
   writeFileSync(empty, 'export default {};');
+  /** @type {import('vite').InlineConfig} */
   const config = { root: folder, logLevel: 'error', resolve: { alias: { 'ssh-config': empty } } };
   const load = async (file) => (await runnerImport(join(folder, 'src/main/cli', file), config)).module;
   const output = { write() {}, isTTY: false, columns: 80 };

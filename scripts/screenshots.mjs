@@ -15,7 +15,7 @@ const APPEARANCES = ['en', 'zh'].map((language) => ({ theme: 'light', language, 
 
 function picturesOfGuide() {
   const guide = join(root, 'docs', 'guide');
-  return readdirSync(guide, { recursive: true })
+  return readdirSync(guide, { recursive: true, encoding: 'utf8' })
     .filter((file) => file.endsWith('.md'))
     .flatMap((file) => readFileSync(join(guide, file), 'utf8').match(/(?<=images\/)[\w.-]+\.png/g) ?? []);
 }

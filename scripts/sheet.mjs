@@ -52,7 +52,7 @@ ${rows.join('\n')}
 }
 
 await main(async () => {
-  const list = { type: 'string' };
+  const list = /** @type {const} */ ({ type: 'string' });
   const { values } = parseArgs({ options: { story: list, scene: list, look: list } });
   const wanted = (kind, name) => values[kind]?.split(',').some((part) => name.includes(part)) ?? true;
   await setUp();

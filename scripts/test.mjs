@@ -31,6 +31,7 @@ const rangeName = process.env.RAFTYARD_TEST_RANGE ?? 'test';
 async function rangeUp(consul) {
   const { rangeUp: raise } = await import('../dist/main/range/index.js');
   let last = '';
+  /** @param {import('../src/main/range/types.js').RangeProgress} progress */
   const onProgress = ({ title, detail }) => {
     if (`${title}` !== last) console.log(detail === undefined ? `${title}` : `${title}: ${detail}`);
     last = `${title}`;

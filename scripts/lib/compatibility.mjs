@@ -1,7 +1,13 @@
 /** Builds the table of docs/compatibility.md, and selects the stories that still have to run. */
 
-/** Each story's test file in tests/compatibility and its description. `extra` stories run only when requested by name. */
-export const STORIES = [
+/** @typedef {{ passed: boolean, date: string, commit: string, took: number, failure?: string }} StoryResult */
+/** @typedef {Record<string, Record<string, StoryResult>>} Results by column and story */
+
+/**
+ * Each story's test file in tests/compatibility and its description. `extra` stories run only when requested by name.
+ * @type {[string, string, { extra?: boolean, second?: boolean }?][]}
+ */
+const ROWS = [
   ['deploy', 'Deploy three servers and write a value'],
   ['reapply', 'Apply the same document again, and check that nothing changes'],
   ['secure', 'Enable gossip encryption, TLS and ACLs together on a running cluster'],
@@ -44,7 +50,14 @@ export const STORIES = [
   ],
   ['windows', 'Deploy, operate and destroy a cluster with the CLI on Node for Windows, under Wine'],
   ['destroy', 'Destroy a secured cluster and clean up its hosts'],
-].map(([name, about, { extra = false, second = false } = {}]) => ({ name, about, extra, second }));
+];
+
+export const STORIES = ROWS.map(([name, about, { extra = false, second = false } = {}]) => ({
+  name,
+  about,
+  extra,
+  second,
+}));
 
 /** Earlier names of stories, which `--story` and stored results may still use. */
 const ALIASES = new Map([
@@ -101,8 +114,8 @@ export const keyOf = (story, to) => (story.second ? `${story.name} to ${to}` : s
 
 /**
  * Returns the stories that have not passed on this commit. An upgrade needs the second version.
- * @param results of one version: key → result
- * @param wanted requested names; if empty, all but the extra ones
+ * @param {Record<string, StoryResult>} results of one version: key → result
+ * @param {{ commit: string, to?: string, wanted?: readonly string[] }} options without `wanted` names, all but the extra stories
  */
 export function storiesToRun(results, { commit, to, wanted = [] }) {
   const asked = (story) => (wanted.length === 0 ? !story.extra : wanted.includes(story.name));

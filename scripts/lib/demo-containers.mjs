@@ -25,7 +25,7 @@ const releaseOn = (host, service) => (service === WEB && host === WEB.hosts[0] ?
 export const CALLER = 'docker03';
 
 export const urlOf = ({ name, port }) => `http://${name}.service.consul:${port}`;
-export const containerOf = ({ name, check }) => (check === undefined ? name : `shop-${name}`);
+export const containerOf = (service) => (service.check === undefined ? service.name : `shop-${service.name}`);
 
 /** Answers with its host and its release, and finishes its requests on SIGTERM. A request for /crash ends it with an error. */
 const server = (host, port, release) => `const server = require("http").createServer(({ url }, page) => {
@@ -53,7 +53,7 @@ export function replacement(service, host, image, release) {
 
 /** Waits until a container reaches every instance of a service by its name. @param {Hosts} hosts */
 export const answers = ({ run, image }, service) =>
-  exampleService(run, { url: urlOf(service) }, image).reaches(CALLER, service.hosts);
+  exampleService(run, { run: '', url: urlOf(service) }, image).reaches(CALLER, service.hosts);
 
 /** Starts the containers, waits until their names answer, and then makes the mailer and the worker crash. @param {Hosts} hosts */
 export async function startShop(hosts) {

@@ -11,7 +11,7 @@ import { root } from './run.mjs';
 /**
  * Gives a new document the logins of the practice hosts, and a private port for the database.
  * @param {string} text
- * @param {Practice} practice
+ * @param {Omit<Practice, 'image'>} practice
  */
 export function onPracticeHosts(text, { id, hosts }) {
   const document = parseDocument(text);

@@ -43,12 +43,16 @@ export async function display(screen = SCREEN) {
   const argv = ['-displayfd', '3', '-screen', '0', screen, '-nolisten', 'tcp', '-noreset'];
   const child = spawn('Xvfb', argv, { stdio: ['ignore', 'ignore', 'pipe', 'pipe'] });
   let said = '';
-  child.stderr.on('data', (chunk) => {
+  const [, , errors, numbers] = /** @type {import('node:net').Socket[]} */ (
+    /** @type {unknown} */ (child.stdio)
+  );
+  errors.on('data', (chunk) => {
     said = (said + chunk).slice(-2_000);
   });
   const kill = () => child.kill('SIGTERM');
   // An Xvfb must not outlive a script that ends by itself or by an exception.
   process.once('exit', kill);
+  /** @returns {Promise<void>} */
   const stop = () =>
     new Promise((done) => {
       process.removeListener('exit', kill);
@@ -60,8 +64,8 @@ export async function display(screen = SCREEN) {
   try {
     const taken = await number(child, () => said.trim());
     child.unref();
-    child.stderr.unref();
-    child.stdio[3].unref();
+    errors.unref();
+    numbers.unref();
     return { env: { DISPLAY: `:${taken}` }, own: true, stop };
   } catch (error) {
     await stop();

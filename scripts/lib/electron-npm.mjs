@@ -58,7 +58,7 @@ function runSilently(program, argv, { cwd, milliseconds = 5 * 60_000 }) {
     });
     child.once('close', (code, signal) => {
       clearTimeout(timer);
-      if (code === 0) return done();
+      if (code === 0) return done(undefined);
       if (late) return fail(new Stop(`${program} timed out after ${milliseconds / 60_000} min`));
       if (signal === 'SIGINT') return fail(new Stop('Cancelled.'));
       const lines = said.trim().split('\n').filter(Boolean);

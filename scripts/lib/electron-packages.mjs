@@ -72,7 +72,7 @@ async function namesOf(entries) {
   return entries.map(nameOf);
 }
 
-const packagesFor = ({ display, fonts }) => [
+const packagesFor = ({ display = false, fonts = false }) => [
   ...electronPackages,
   ...(display && !has('Xvfb') ? displayPackages : []),
   ...(fonts ? fontPackages : []),

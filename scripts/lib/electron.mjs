@@ -98,7 +98,9 @@ function answers({ host, port }, milliseconds) {
       milliseconds,
     );
     socket.once('connect', () => end(undefined));
-    socket.once('error', (error) => end(`${host}: ${error.code ?? error.message}`));
+    socket.once('error', (/** @type {NodeJS.ErrnoException} */ error) =>
+      end(`${host}: ${error.code ?? error.message}`),
+    );
   });
 }
 

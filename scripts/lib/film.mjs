@@ -43,7 +43,8 @@ export async function shopInTable(page) {
  */
 export async function film({ executable, args, env, folder }) {
   mkdirSync(folder, { recursive: true });
-  const app = await _electron.launch({ executablePath: executable, args, env: { ...process.env, ...env } });
+  const variables = /** @type {Record<string, string>} */ ({ ...process.env, ...env });
+  const app = await _electron.launch({ executablePath: executable, args, env: variables });
   const shoot = async (name) => {
     await pictureOfWindow(app, join(folder, `${name}.png`));
     console.log(`  ${name}.png`);

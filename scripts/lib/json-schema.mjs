@@ -118,14 +118,17 @@ function outputAt(node, checker) {
   )
     return undefined;
   if (name.text === 'event') return 'event';
-  const command = node.typeArguments?.[0].literal?.text;
+  const [type] = node.typeArguments ?? [];
+  const command =
+    type && ts.isLiteralTypeNode(type) && ts.isStringLiteral(type.literal) ? type.literal.text : undefined;
   if (command === undefined) throw new Error(`name the command, as in result<'plan'>(…): ${node.getText()}`);
   return command.replaceAll(' ', '-');
 }
 
 /** Returns the schema. @throws Error for a result without the name of its command, or a type that JSON cannot carry */
 export function outputSchema() {
-  const { options } = ts.getParsedCommandLineOfConfigFile('tsconfig.json', {}, ts.sys);
+  const { config } = ts.readConfigFile('tsconfig.json', ts.sys.readFile);
+  const { options } = ts.parseJsonConfigFileContent(config, ts.sys, '.');
   const files = [
     ...ts.sys.readDirectory('src/main/cli', ['.ts']),
     ...ts.sys.readDirectory('src/main', ['.ts'], undefined, ['*/*/cli/*']),

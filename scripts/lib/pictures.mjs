@@ -9,9 +9,8 @@ import { writeFileSync } from 'node:fs';
 export async function pictureOfWindow(app, path) {
   const png = await app.evaluate(async ({ BrowserWindow, nativeImage }) => {
     const [window] = BrowserWindow.getAllWindows();
-    const views = window.contentView.children.filter(
-      ({ webContents }) => webContents && webContents !== window.webContents,
-    );
+    const children = /** @type {import('electron').WebContentsView[]} */ (window.contentView.children);
+    const views = children.filter(({ webContents }) => webContents && webContents !== window.webContents);
     const isTab = ({ webContents }) => webContents.getURL().startsWith('raftyard-app:');
     let shown = window.webContents;
     for (const { webContents } of views.filter(isTab))

@@ -1,6 +1,14 @@
 /** Describes the commands of a commander program, and detects incompatible changes between two versions. */
 
-/** Returns the aliases, arguments and options of every command, by its words: `raftyard range up`. */
+/** @typedef {{ name: string, short?: string, value?: string, mandatory?: true, variadic?: true, choices?: string[] }} Input an argument or option */
+/** @typedef {Record<string, { aliases: string[], arguments: Input[], options: Input[] }>} Commands */
+/** @typedef {Record<string, object>} Definitions the `$defs` of a JSON Schema */
+/** @typedef {{ commands: Commands, outputs: string[], definitions: Definitions }} Release `outputs` names the definitions that commands print */
+
+/**
+ * Returns the aliases, arguments and options of every command, by its words: `raftyard range up`.
+ * @returns {Commands}
+ */
 export function commandsOf(command, parents = []) {
   const words = [...parents, command.name()];
   const described = {

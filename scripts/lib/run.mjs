@@ -10,7 +10,10 @@ export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 export class Stop extends Error {}
 
 /**
- * Runs a program with its output on this terminal. The options are those of `spawn`, and `priority`, a value for `os.setPriority`.
+ * Runs a program with its output on this terminal.
+ * @param {string} program
+ * @param {string[]} argv
+ * @param {import('node:child_process').SpawnOptions & { priority?: number }} [options] `priority` is a value for `os.setPriority`
  * @returns {Promise<number>} its exit code (128 + signal number where a signal ended it)
  */
 export function run(program, argv, { priority, ...options } = {}) {

@@ -173,6 +173,7 @@ export async function installPackages(packages, why) {
     '--no-install-recommends',
     ...packages,
   ];
+  /** @type {import('node:child_process').SpawnOptions} */
   const quiet = { env, stdio: ['ignore', 'ignore', 'inherit'] };
   if ((await run('apt-get', argv, quiet)) === 0) return;
   await must('apt-get update', 'apt-get', ['-qq', '-o', 'DPkg::Lock::Timeout=300', 'update'], quiet);

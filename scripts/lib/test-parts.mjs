@@ -13,9 +13,24 @@ const SLOW_UNIT_FILES = JSON.parse(
 );
 
 /**
+ * @typedef {object} Part
+ * @property {string} name
+ * @property {string} title
+ * @property {'quick' | 'all'} [suite] the smallest suite that includes it; without one, it runs only by name
+ * @property {string} [project] in vitest.config.ts; lint has none
+ * @property {string[]} [files]
+ * @property {string[]} [slowFiles] left out of a quick run
+ * @property {number} [lanes] set if it needs practice hosts
+ * @property {boolean} [areas] set if its files are in folders by area
+ * @property {boolean} [window]
+ * @property {Record<string, string>} [programs] program → Debian package
+ * @property {Record<string, string>} [morePrograms] needed only by `test:more`
+ */
+
+/**
  * In running order. `lanes` is the number of files that run at a time, each on its own range. It is tuned for two cores: a host test waits
  * for Consul about half of the time. With more lanes, slow cores miss the deadlines of Consul and Raftyard.
- * @type {import('./test-parts.mjs').Part[]}
+ * @type {Part[]}
  */
 const PARTS = [
   { name: 'lint', title: 'Lint', suite: 'quick', programs: { shellcheck: 'shellcheck' } },
@@ -121,7 +136,11 @@ function partsNamed(words) {
   return PARTS.filter(({ name }) => names.includes(name));
 }
 
-/** Returns the parts that have tests in an area, each limited to those files. */
+/**
+ * Returns the parts that have tests in an area, each limited to those files.
+ * @param {Part[]} parts
+ * @returns {Part[]}
+ */
 function partsOfArea(parts, words) {
   const areas = areasOf(PARTS.filter((part) => part.areas).map(({ project }) => project));
   const choices = `The areas are ${areas.join(', ')}.`;
@@ -181,7 +200,7 @@ export function selectRun(argv, env = process.env) {
     more,
     takesTurns,
     retry: retriesAreOn(env),
-    consul: given.has('--consul') ? filesOf(['--consul', ...given.get('--consul')], '--consul') : [],
+    consul: given.has('--consul') ? (filesOf(['--consul', ...given.get('--consul')], '--consul') ?? []) : [],
   };
 }
 
@@ -199,7 +218,11 @@ export function needsOf({ parts, more }) {
   };
 }
 
-/** Returns Vitest's files, options and additional environment for one part of a run. */
+/**
+ * Returns Vitest's files, options and additional environment for one part of a run.
+ * @param {Part} part
+ * @param {ReturnType<typeof selectRun> & { leftOut?: string[] }} run
+ */
 export function vitestOptions(
   { files = [], slowFiles = [], lanes },
   { shard, quick, more, retry, leftOut = [] },

@@ -93,11 +93,14 @@ const BY_PROGRAM = {
 /** Programs without which the other unit tests still run. */
 export const OPTIONAL_PROGRAMS = Object.keys(BY_PROGRAM);
 
-/** Returns the unit test files that cannot run, each with the first thing that it lacks. */
+/**
+ * Returns the unit test files that cannot run, each with the first thing that it lacks.
+ * @param {(program: string) => boolean} hasProgram
+ */
 export function unsupportedUnitTests(platform, hasProgram) {
   const lacking = [
-    ...(platform === 'linux' ? [] : [['Linux', LINUX]]),
-    ...(platform === 'win32' ? [['Linux or macOS', POSIX]] : []),
+    ...Object.entries(platform === 'linux' ? {} : { Linux: LINUX }),
+    ...Object.entries(platform === 'win32' ? { 'Linux or macOS': POSIX } : {}),
     ...Object.entries(BY_PROGRAM).filter(([program]) => !hasProgram(program)),
   ];
   return lacking

@@ -9,7 +9,7 @@ import { OPTIONAL_PROGRAMS } from './test-platform.mjs';
 /** Like Promise.all, but waits for all work to settle before it rejects. */
 export async function together(...work) {
   const results = await Promise.allSettled(work);
-  const failed = results.find(({ status }) => status === 'rejected');
+  const failed = results.find((result) => result.status === 'rejected');
   if (failed !== undefined) throw failed.reason;
 }
 

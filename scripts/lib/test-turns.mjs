@@ -6,7 +6,17 @@ import { root, Stop } from './run.mjs';
 
 export const TURNS = [1, 2, 3];
 
-/** @throws {Stop} if the current turn is not one of {@link TURNS} */
+/**
+ * @typedef {object} Schedule
+ * @property {number} turn the turn that CI runs
+ * @property {Record<string, string[]>} always the reason for running in every turn → files
+ * @property {Record<string, number>} placed file → turn, for the long files that would otherwise make the turns uneven
+ */
+
+/**
+ * @returns {Schedule}
+ * @throws {Stop} if the current turn is not one of {@link TURNS}
+ */
 export function readSchedule(file = join(root, 'tests', 'turns.json')) {
   const schedule = JSON.parse(readFileSync(file, 'utf8'));
   if (!TURNS.includes(schedule.turn))
@@ -24,7 +34,10 @@ export function turnOf(file, { always, placed }) {
   return placed[file] ?? TURNS[hash % TURNS.length];
 }
 
-/** Returns the files that belong to another turn than the schedule's. */
+/**
+ * Returns the files that belong to another turn than the schedule's.
+ * @param {readonly string[]} files
+ */
 export function filesLeftOut(files, schedule) {
   return files.filter((file) => {
     const turn = turnOf(file, schedule);

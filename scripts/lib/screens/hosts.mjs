@@ -32,7 +32,8 @@ export async function startHosts(count, home, consul) {
   const started = [];
   for (const { address, container, hostKey } of hosts) {
     const machine = docker.getContainer(container);
-    const trust = (own) => trustKey(join(home, 'known_hosts'), own, 22, ...hostKey.split(' '));
+    const [type, key] = hostKey.split(' ');
+    const trust = (own) => trustKey(join(home, 'known_hosts'), own, 22, type, key);
     const run = async (script) => {
       const exec = await machine.exec({ Cmd: ['sh', '-ec', script], AttachStdout: true, Tty: true });
       const said = await text(await exec.start({ Tty: true }));

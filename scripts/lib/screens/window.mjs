@@ -8,13 +8,16 @@ import { pictureOfWindow } from '../pictures.mjs';
 import { root } from '../run.mjs';
 import { shownPage } from '../tabs.mjs';
 
-/** @typedef {{ theme: string, language: string, width: number, height: number }} Look */
+/** @typedef {{ name?: string, theme: string, language: string, width: number, height: number }} Look */
 
 const WAIT_MS = 120_000;
 /** The canvas glides to its place by a script, which `getAnimations` does not list. */
 const GLIDE_MS = 400;
 
 export class AppWindow {
+  home = '';
+  app;
+
   /** Starts the app with an empty home folder. */
   static async launch(executable, env) {
     const own = new AppWindow();
@@ -118,7 +121,7 @@ export class AppWindow {
       );
     // Playwright occasionally loses the main process's response to garbage collection.
     await resize().catch(resize);
-    await this.page.evaluate((wanted) => window.raftyard.invoke('app:set-settings', wanted), {
+    await this.page.evaluate((wanted) => globalThis.raftyard.invoke('app:set-settings', wanted), {
       theme,
       language,
     });

@@ -1,4 +1,0 @@
-export function onPracticeHosts(
-  text: string,
-  practice: { readonly id: string; readonly hosts: readonly object[] },
-): string;

@@ -1,1 +1,0 @@
-export function visitor(url: string): string;
