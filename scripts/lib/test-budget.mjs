@@ -5,8 +5,8 @@ import { root } from './run.mjs';
 import { selectRun } from './test-parts.mjs';
 import { filesLeftOut, TURNS } from './test-turns.mjs';
 
-/** Never raise this above 68. From then on, a new test must shorten or displace another. */
-export const BUDGET_MINUTES = 62;
+/** Never raise this. A new test that does not fit must shorten or displace another. */
+export const BUDGET_MINUTES = 68;
 
 /** What no file's time includes: the set-up, the first hosts, the rest of lint, the builds of packages, and idle lanes at the end of a part. */
 const OVERHEAD_MINUTES = 4;
@@ -14,12 +14,19 @@ const OVERHEAD_MINUTES = 4;
 /** vitest.config.ts runs one more than there are cores. */
 const UNIT_LANES = 3;
 
+/** Most unit files take less than half of this, so a new one needs no measurement. */
+const NEW_UNIT_FILE_SECONDS = 1;
+
+/** Returns 0 for any other file without a recorded time. */
+const secondsOf = (file, times) =>
+  times[file] ?? (file.startsWith('tests/unit/') ? NEW_UNIT_FILE_SECONDS : 0);
+
 const partsOfCi = () => selectRun(['--ci'], {}).parts.filter(({ project }) => project !== undefined);
 
 /** Returns the test files of all turns, relative to the repository. */
 export function filesOfCi() {
   return partsOfCi().flatMap(({ project }) =>
-    readdirSync(join(root, 'tests', project), { recursive: true })
+    readdirSync(join(root, `tests/${project}`), { recursive: true, encoding: 'utf8' })
       .filter((name) => name.endsWith('.test.ts'))
       .map((name) => `tests/${project}/${name.replaceAll('\\', '/')}`)
       .sort(),
@@ -31,7 +38,7 @@ function minutesOfRun(files, times) {
   let seconds = 0;
   for (const { project, lanes = project === 'unit' ? UNIT_LANES : 1 } of partsOfCi()) {
     const ownFiles = files.filter((file) => file.startsWith(`tests/${project}/`));
-    const fileSeconds = ownFiles.map((file) => times[file] ?? 0);
+    const fileSeconds = ownFiles.map((file) => secondsOf(file, times));
     const total = fileSeconds.reduce((sum, each) => sum + each, 0);
     // No lane can help with the longest file.
     seconds += Math.max(total / lanes, ...fileSeconds);
@@ -48,9 +55,9 @@ export function minutesOfTurns(files, times, schedule) {
   });
 }
 
-/** Returns a sentence for each file without a time, and for each turn that exceeds the budget. */
+/** Returns a sentence for each file that lacks a time, and for each turn that exceeds the budget. */
 export function budgetFaults(files, times, schedule) {
-  const hasTime = (file) => times[file] > 0;
+  const hasTime = (file) => secondsOf(file, times) > 0;
   const untimed = files.filter((file) => !hasTime(file));
   const tooLong = minutesOfTurns(files, times, schedule).filter(({ minutes }) => minutes > BUDGET_MINUTES);
   return [

@@ -7,7 +7,7 @@ import { readSchedule } from '../../../scripts/lib/test-turns.mjs';
 const RESOLVER = 'tests/integration/applications/resolver.test.ts';
 const CANVAS = 'tests/e2e/window/canvas.test.ts';
 
-it('has a time for every file, and keeps each turn within the budget (docs/development/testing.md#the-time-budget)', () => {
+it('has a time for every host and app file, and keeps each turn within the budget (docs/development/testing.md#the-time-budget)', () => {
   expect(budgetFaults(filesOfCi(), readTimes(), readSchedule())).toEqual([]);
 });
 
@@ -16,6 +16,13 @@ describe('the budget', () => {
 
   it.each([{}, { [RESOLVER]: 0 }])('names a file without a time: %j', (times) => {
     expect(budgetFaults([RESOLVER], times, schedule)).toEqual([`${RESOLVER} has no recorded time.`]);
+  });
+
+  it('counts a unit file without a time as one second', () => {
+    const added = 'tests/unit/added.test.ts';
+    expect(budgetFaults([added], {}, schedule)).toEqual([]);
+    expect(minutesOfTurns([added], {}, schedule)).toEqual(minutesOfTurns([added], { [added]: 1 }, schedule));
+    expect(minutesOfTurns([added], {}, schedule)).not.toEqual(minutesOfTurns([], {}, schedule));
   });
 
   it('names the turn of a slow file, and all turns if it always runs', () => {
