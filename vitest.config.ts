@@ -1,11 +1,13 @@
+import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { basename } from 'node:path';
+import { basename, relative } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { hasDisplay } from './scripts/lib/display.mjs';
 import { usesRange } from './scripts/lib/test-areas.mjs';
 import { retriesAreOn } from './scripts/lib/test-parts.mjs';
+import { isRendererTest } from './tests/support/renderer-tests.js';
 
 /** Files on practice hosts that run at a time, each on a range of its own; they wait more than they compute. */
 const LANES = Number(process.env['RAFTYARD_TEST_LANES'] ?? '1');
@@ -24,7 +26,7 @@ const APART: Readonly<Record<string, number>> = { 'lifecycle.test.ts': -1, 'reso
 const WITH_FIREWALLD =
   process.env['RAFTYARD_TEST_MORE'] === '1' ? /withFirewalld\(\);/ : /^withFirewalld\(\);/m;
 
-/** It comes first, so that its check runs after every other hook of a file. */
+/** It comes before every set-up file with hooks, so that its check runs last. */
 const NO_WARNINGS = 'tests/support/node-warnings.ts';
 
 const LESS_COMPILING = {
@@ -54,17 +56,32 @@ const WITH_SHORTCUTS = {
 
 /**
  * Hosts boot with firewalld, and starting it again is slow, so the files that need it come first. Integration tests without hosts are
- * short, and keep the other lanes busy while the last files on hosts finish.
+ * short, and keep the other lanes busy while the last files on hosts finish. The renderer's tests discard the modules that a worker has
+ * loaded, so they come last.
  */
 function rankOf({ moduleId, project }: TestSpecification): number {
+  if (isRendererTest(moduleId)) return 5;
   if (project.name === 'integration' && !usesRange([moduleId])) return 4;
   const own = APART[basename(moduleId)];
   if (own !== undefined) return own;
   return (WITH_FIREWALLD.test(readFileSync(moduleId, 'utf8')) ? 0 : 2) + (LONG.test(moduleId) ? 0 : 1);
 }
 
+/** The order depends only on the seed and the files' paths in the repository, so that anyone can repeat it. */
+function shuffled(files: TestSpecification[], seed: number): TestSpecification[] {
+  const lotOf = ({ moduleId, project }: TestSpecification): number =>
+    createHash('sha256')
+      .update(`${seed} ${relative(project.config.root, moduleId)}`)
+      .digest()
+      .readUIntBE(0, 6);
+  return files.toSorted((a, b) => lotOf(a) - lotOf(b));
+}
+
+/** Vitest leaves the order of files to a custom sequencer, so this one must shuffle them for `--sequence.seed`. */
 class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const { seed } = this.ctx.config.sequence;
+    if (seed !== undefined) return shuffled(files, seed);
     const ranked = (await super.sort(files)).map((file) => ({ file, rank: rankOf(file) }));
     return ranked.toSorted((a, b) => a.rank - b.rank).map(({ file }) => file);
   }
@@ -81,6 +98,7 @@ export default defineConfig({
           include: ['tests/unit/**/*.test.ts'],
           globalSetup: ['tests/support/temporary.ts'],
           setupFiles: [
+            'tests/unit/fresh-modules.ts',
             NO_WARNINGS,
             'tests/unit/generated.ts',
             'tests/unit/languages.ts',

@@ -1,7 +1,5 @@
-import { beforeEach, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { buttonOf } from '../../../src/renderer/commands/remedies.js';
-import { useApplied } from '../../../src/renderer/stores/applied.js';
-import { useDocument } from '../../../src/renderer/stores/document.js';
 import { fieldOfCheck } from '../../../src/renderer/stores/host-problems.js';
 import { diagnosisOf } from '../../../src/renderer/stores/problems.js';
 import { asSentence } from '../../../src/renderer/ui/problem-text.js';
@@ -16,12 +14,6 @@ const CODES = Object.keys(REMEDIES) as LiveProblemCode[];
 const PLACES = [{}, { node: 'node4' }, { host: 'host-node4' }, { node: 'node4', service: 'web' }];
 const labels = (remedies: readonly Remedy[]): string[] =>
   remedies.flatMap((remedy) => buttonOf(remedy) ?? []).map(({ label }) => english(label));
-
-// A diagnosis depends on the open document, which test files share.
-beforeEach(() => {
-  useDocument.setState(useDocument.getInitialState());
-  useApplied.setState(useApplied.getInitialState());
-});
 
 it.each(CODES.filter((code) => code !== 'unchecked'))(
   '%s has a button, or a reason why it has none',

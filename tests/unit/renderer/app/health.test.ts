@@ -1,6 +1,4 @@
-import { beforeEach, describe, expect, it } from 'vitest';
-import { useApplied } from '../../../../src/renderer/stores/applied.js';
-import { useDocument } from '../../../../src/renderer/stores/document.js';
+import { describe, expect, it } from 'vitest';
 import { healthOf } from '../../../../src/renderer/ui/health.js';
 import {
   type LiveDatacenter,
@@ -30,12 +28,6 @@ import {
 } from '../../live/fixture.js';
 
 const sayOf = (live: Parameters<typeof healthOf>[0]): string => healthOf(live, english, (at) => at).text;
-
-// A diagnosis depends on the open document, which test files share.
-beforeEach(() => {
-  useDocument.setState(useDocument.getInitialState());
-  useApplied.setState(useApplied.getInitialState());
-});
 
 it('never reports a cluster with an error as healthy', () => {
   const after = (...found: readonly LiveProblem[]): string =>

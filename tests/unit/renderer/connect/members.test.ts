@@ -1,5 +1,5 @@
 /** What the window makes of the live state of a cluster that is connected by address. */
-import { afterAll, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { useDocument } from '../../../../src/renderer/stores/document.js';
 import { useLive } from '../../../../src/renderer/stores/live.js';
 import { drawnDraft } from '../../../../src/renderer/stores/members.js';
@@ -58,6 +58,3 @@ it.each([[[]], [['node1']]])('has an Overview of unknown health if a token sees 
   const failing = { ...liveState, problems: [...liveState.problems, check] };
   expect(healthOf({ ...live, liveState: failing }, english, String).text).toBe('Health unknown');
 });
-
-// Later test files share this store.
-afterAll(() => useLive.setState(useLive.getInitialState()));

@@ -40,10 +40,7 @@ const { useDocument } = await import('../../../../src/renderer/stores/document.j
 const { useUi } = await import('../../../../src/renderer/stores/ui.js');
 Object.assign(useUi.getInitialState(), { sections: ['network'] });
 
-afterAll(() => {
-  vi.doUnmock(TABLE);
-  vi.resetModules();
-});
+afterAll(() => vi.doUnmock(TABLE));
 
 /** Renders a component for a document. Without a DOM, components read the initial state of a store. */
 function render(component: ReactNode, text = GOOD): string {

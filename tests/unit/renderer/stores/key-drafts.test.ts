@@ -1,4 +1,4 @@
-import { afterAll, beforeEach, expect, it, vi } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { useDocument } from '../../../../src/renderer/stores/document.js';
 import {
   hasKeyDrafts,
@@ -12,9 +12,6 @@ import { useLive } from '../../../../src/renderer/stores/live.js';
 import type { ClusterIdentity, LiveState } from '../../../../src/shared/live/types.js';
 import { serialiseTopology } from '../../../../src/shared/topology/index.js';
 import { threeServers } from '../../plan/fixture.js';
-
-// Other files start the watch policy on the shared stores, which clears a live state as soon as its identity changes.
-vi.hoisted(() => vi.resetModules());
 
 const [A, B] = ['http://127.0.0.1:1', 'http://127.0.0.1:2'];
 const ID = '11111111-1111-4111-8111-111111111111';
@@ -96,6 +93,3 @@ it('redoes an edit under the new name of its key, and never in another cluster',
   answer(A, 'same', 1);
   expect(stepDraft('redo', 'dc1')).toBeUndefined();
 });
-
-// Later test files share this store.
-afterAll(() => useLive.setState(useLive.getInitialState()));

@@ -4,18 +4,13 @@ import { drop } from '../../../../src/renderer/features/topology/canvas/actions.
 import { arrange, pinned } from '../../../../src/renderer/features/topology/canvas/arrange.js';
 import { overlaps, straight } from '../../../../src/renderer/features/topology/canvas/geometry.js';
 import { currentAreas } from '../../../../src/renderer/features/topology/canvas/state.js';
-import { useCardLists } from '../../../../src/renderer/stores/card-lists.js';
 import { useDocument } from '../../../../src/renderer/stores/document.js';
-import { useLive } from '../../../../src/renderer/stores/live.js';
 import type { Layout } from '../../../../src/shared/ipc/index.js';
 import { type Draft, fromTemplate, readModel } from '../../../../src/shared/topology/index.js';
 import { documentOf } from '../../../bench/lib/documents.mjs';
 
 it.each([0.1, 0.5, 0.9])('leaves room for links between servers dropped at %d of a datacenter', (part) => {
   useDocument.getState().change({ text: fromTemplate('empty', { name: 'shop', addresses: [] }), layout: {} });
-  // Test files share the stores, and cards keep their lists once any file has had a service.
-  useLive.setState(useLive.getInitialState());
-  useCardLists.setState(false);
   for (const _ of [1, 2, 3]) {
     const { x = 0, y = 0, width = 0, height = 0 } = currentAreas()[0] ?? {};
     drop({ kind: 'palette', item: 'server' }, { x: x + width * part, y: y + height * part });

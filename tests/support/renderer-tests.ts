@@ -1,0 +1,1 @@
+export const isRendererTest = (path: string): boolean => /tests[\\/]unit[\\/]renderer[\\/]/.test(path);
