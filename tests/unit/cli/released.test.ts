@@ -49,6 +49,7 @@ it('has a record of each release', () => {
       '652b9840',
       'b22984ab',
       '0db2500a5',
+      'a24b058ad',
     ]),
   );
 });

@@ -1,0 +1,77 @@
+/** What release a24b058ad stored and registered for the default cluster, whose client ran containers with each kind of check. */
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { ClusterSecrets } from '../../../src/main/engine/index.js';
+import { parseSavedPlan } from '../../../src/main/operations/apply/saved-plan.js';
+import { Vault } from '../../../src/main/store/secrets/vault.js';
+import { Mapper } from '../../../src/registrar/mapper.js';
+import { settingsTemplate } from '../../../src/shared/capabilities/registrar/desired/container.js';
+import { REDEPLOY_MARK } from '../../../src/shared/capabilities/registrar/desired/redeploy.js';
+import { exitsIn } from '../../../src/shared/capabilities/registrar/labels/exits.js';
+import { parseRegistrarStatus } from '../../../src/shared/capabilities/registrar/labels/health.js';
+import { desiredNodes } from '../../../src/shared/desired/index.js';
+import { evaluate } from '../../../src/shared/doctor/index.js';
+import { parseReport } from '../../../src/shared/doctor/report.js';
+import { planId } from '../../../src/shared/plan/identity.js';
+import { isStillValid, planApply } from '../../../src/shared/plan/index.js';
+import { renderMessages } from '../../../src/shared/text/index.js';
+import { recordedCluster } from '../plan/recorded.js';
+import { updatesProgram } from './program-updates.js';
+import { expectWholeState, PASSPHRASE, savedPlanOf, storedBy } from './stored-by.js';
+
+const RELEASE = 'a24b058ad';
+const { home, text, json } = storedBy(RELEASE);
+const { topology, facts } = recordedCluster('default', 'unchanged', RELEASE);
+const openSecrets = async () =>
+  await ClusterSecrets.of(topology, await Vault.open(join(home, 'vault.json'), PASSPHRASE));
+
+describe(`the default cluster of ${RELEASE}`, () => {
+  // A revision is a digest of the whole definition, with its checks. A service whose revision stays is not registered again.
+  it('keeps the ID and the revision of each registered service', () => {
+    const services = new Mapper(json('registrar-settings.json')).services(json('containers.json'));
+    expect(services).toHaveLength(5);
+    expect(json('agent-services.json')).toMatchObject(
+      Object.fromEntries(services.map(({ ID, Name, Meta }) => [ID, { Service: Name, Meta }])),
+    );
+  });
+
+  it('has the settings of its registrar as this version writes them', async () => {
+    const secrets = await openSecrets();
+    const written = desiredNodes(topology).map((node) => secrets.render(settingsTemplate(topology, node)));
+    expect(written[1]).toBe(text('registrar-settings.json'));
+  });
+
+  it('has the whole status of its registrar, with a crash and a restart loop', () => {
+    expect(parseRegistrarStatus(text('registrar-status.json'))).toEqual(json('registrar-status.json'));
+    expect(exitsIn(json('registrar-exits.json'))).toEqual(json('registrar-exits.json'));
+  });
+
+  it('has the program redeploy as this version recognizes it', () => {
+    expect(text('redeploy')).toMatch(new RegExp(REDEPLOY_MARK, 'm'));
+  });
+
+  it.each(['state-server.json', 'state-client.json'])('has its whole %s', (name) =>
+    expectWholeState(text(name)),
+  );
+
+  it('has a doctor report that is read whole', () => {
+    const report = parseReport(text('doctor-report.json'), 'doctor-report.json');
+    expect(renderMessages(report)).toMatchObject({ evidence: json('doctor-report.json').evidence });
+    expect(evaluate(report.evidence).findings[0]).toMatchObject({ severity: 'fault', service: 'secure' });
+  });
+
+  it.each(['unchanged', 'option'] as const)(
+    'has a saved plan that only the updates of our programs outdate: %s',
+    async (situation) => {
+      const file = savedPlanOf(RELEASE, `default-${situation}`);
+      const saved = parseSavedPlan('cluster.plan', JSON.stringify(file));
+      if (saved === null) throw new Error('the plan is not recognized');
+      expect(planId(file.plan)).toBe(file.plan.id);
+
+      const document = recordedCluster('default', situation, RELEASE).topology;
+      const plan = planApply(document, facts, { ...saved.options, secrets: (await openSecrets()).forPlan() });
+      const steps = plan.steps.filter((step) => !updatesProgram(topology, step));
+      expect(isStillValid(saved.plan, { ...plan, steps })).toBe(true);
+    },
+  );
+});
