@@ -28,7 +28,11 @@ const openSecrets = async () =>
 describe(`the default cluster of ${RELEASE}`, () => {
   // A revision is a digest of the whole definition, with its checks. A service whose revision stays is not registered again.
   it('keeps the ID and the revision of each registered service', () => {
-    const services = new Mapper(json('registrar-settings.json')).services(json('containers.json'));
+    const mapper = new Mapper(json('registrar-settings.json'));
+    // The check of `secure` has never passed, so it still has the short interval.
+    const services = mapper
+      .services(json('containers.json'))
+      .map((service) => (service.Name === 'secure' ? mapper.withShortInterval(service) : service));
     expect(services).toHaveLength(5);
     expect(json('agent-services.json')).toMatchObject(
       Object.fromEntries(services.map(({ ID, Name, Meta }) => [ID, { Service: Name, Meta }])),
