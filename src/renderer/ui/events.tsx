@@ -12,6 +12,7 @@ const eventMessages = ({
   datacenter,
   node = '',
   service = '',
+  container = '',
   tags = [],
   check = '',
   reason = '',
@@ -54,6 +55,9 @@ const eventMessages = ({
   'registrar-failed': msg`The registrar of ${strong(node)} stopped working`,
   'registrar-working': msg`The registrar of ${strong(node)} is working`,
   'service-crashed': msg`A container of ${strong(service)} crashed on ${node}`,
+  'worker-failed': msg`The container ${strong(container)} failed on ${node}`,
+  'worker-unhealthy': msg`The container ${strong(container)} on ${node} became unhealthy`,
+  'container-recovered': msg`The container ${strong(container)} on ${node} no longer fails`,
   redeployed: msg`${strong(service)} ${from} → ${to} on ${node}`,
   'redeployed-as': msg`${strong(service)} was redeployed on ${node}, and runs ${to}`,
   'redeployed-unread': msg`The redeploy of ${strong(service)} on ${node} ended; its image could not be read`,
@@ -130,9 +134,12 @@ export function eventLine(event: LiveEvent): EventLine {
     case 'resolver-failed':
     case 'registrar-failed':
     case 'service-crashed':
+    case 'worker-failed':
+    case 'worker-unhealthy':
     case 'wan-cut':
       return { key: kind, tone: 'bad' };
     case 'name-back':
+    case 'container-recovered':
     case 'node-joined':
     case 'container-started':
     case 'resolver-working':

@@ -51,6 +51,7 @@ export const RISK_CODES = { ...LOAD_RISKS, ...SERVICE_RISKS, ...PATH_RISKS, ...C
 /** What is worth knowing, but is neither a fault nor a risk. */
 export const NOTE_CODES = {
   ...SERVICE_NOTES,
+  'worker-failed': entry(msg`A container without a label has failed`, msg`Read the container’s log.`),
   ...LOAD_NOTES,
   ...HISTORY_NOTES,
   'no-backups': entry(msg`The cluster has no backups`, msg`Save a snapshot.`),
@@ -74,9 +75,9 @@ export const CODES: Readonly<Record<FindingCode, CodeEntry>> = {
   ...NOTE_CODES,
 };
 
-/** The codes that a document may mute. A mute applies only to findings that are risks. */
+/** The codes that a document may mute. A mute applies only to findings that are risks, and to failed workers. */
 export const MUTABLE_CODES: readonly string[] = Object.entries(CODES).flatMap(([code, { canBeRisk }]) =>
-  canBeRisk || Object.hasOwn(RISK_CODES, code) ? code : [],
+  canBeRisk || Object.hasOwn(RISK_CODES, code) || code === 'worker-failed' ? code : [],
 );
 
 /** What decides the severity of a finding. */

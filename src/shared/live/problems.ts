@@ -46,6 +46,8 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   // A warning if the crash is proven, and degrades a name.
   'container-crashed': 'note',
   'container-unregistered': 'note',
+  // A watcher makes it a warning if it begins during the watch.
+  'worker-failed': 'note',
   'wan-cut': 'error',
   'node-id-differs': 'error',
   'node-differs': 'error',

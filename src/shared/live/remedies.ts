@@ -122,7 +122,8 @@ function ofVerdict(problem: LiveProblem): Remedy[] {
 function ofCrash({ host, container }: LiveProblem): Remedy[] {
   if (host === undefined || container === undefined) return [{ kind: 'containers' }];
   const target = { host, id: container.id, name: container.name };
-  const start: Remedy[] = container.restarting ? [] : [{ kind: 'start-container', ...target }];
+  const start: Remedy[] =
+    container.restarting || container.running ? [] : [{ kind: 'start-container', ...target }];
   return [...start, { kind: 'container-log', ...target }, { kind: 'containers' }];
 }
 
@@ -189,6 +190,7 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'service-missing': () => [PLAN],
   'service-crashed': ofCrash,
   'container-crashed': ofCrash,
+  'worker-failed': ofCrash,
   'container-unregistered': () => [{ kind: 'containers' }],
   'wan-cut': (problem) => [PLAN, log(problem)],
   'node-id-differs': suggestedOrPlan,

@@ -65,6 +65,9 @@ const problem = schemaOf<LiveProblem>()(
         exitCode: number.exactOptional(),
         endedAt: time.exactOptional(),
         restarting: z.literal(true).exactOptional(),
+        running: z.enum(['unhealthy', 'restarted']).exactOptional(),
+        group: name.exactOptional(),
+        muted: z.literal(true).exactOptional(),
         services: names,
       })
       .exactOptional(),
@@ -231,7 +234,7 @@ const containerDns = z.object({
 });
 export type ContainerDns = z.output<typeof containerDns>;
 
-/** A labeled container that does not provide its services. */
+/** A labeled container that does not provide its services, or has crashed lately. */
 const failedContainer = z.object({
   name,
   /** Docker's full ID of a container that has crashed or exited. */
@@ -240,8 +243,8 @@ const failedContainer = z.object({
   image: name.exactOptional(),
   /** Docker starts it again by itself. */
   restarting: z.literal(true).exactOptional(),
-  /** `exit`: it ended with an error, but nothing proves that it crashed. */
-  kind: z.enum(['crash', 'exit', 'unregistered']),
+  /** `exit`: it ended with an error, but nothing proves that it crashed. `restarted`: it runs again after a crash. */
+  kind: z.enum(['crash', 'exit', 'unregistered', 'restarted']),
   /** Its crash is that Docker could not start it. */
   notStarted: z.literal(true).exactOptional(),
   message: sentence,
@@ -265,6 +268,9 @@ const crashedWorker = schemaOf<CrashedWorker>()(
     exitCode: number.exactOptional(),
     endedAt: time.exactOptional(),
     restarting: z.literal(true).exactOptional(),
+    running: z.enum(['unhealthy', 'restarted']).exactOptional(),
+    message: sentence.exactOptional(),
+    notStarted: z.literal(true).exactOptional(),
   }),
 );
 

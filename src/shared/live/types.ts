@@ -184,6 +184,7 @@ export type LiveProblemCode =
   | 'service-crashed'
   | 'container-crashed'
   | 'container-unregistered'
+  | 'worker-failed'
   | 'autopilot-unhealthy'
   | 'version-unsupported'
   | 'clock-apart'
@@ -235,7 +236,7 @@ export interface ServerSet {
   readonly keysUnknown?: Text;
 }
 
-/** A labeled container that has ended with an error, keeps restarting, or could not be started. */
+/** A container that has ended with an error, keeps restarting, could not be started, or runs with a fault. */
 export interface CrashedContainer {
   /** Docker's full ID. */
   readonly id: string;
@@ -245,16 +246,26 @@ export interface CrashedContainer {
   readonly endedAt?: number;
   /** Present if Docker starts it again by itself. */
   readonly restarting?: true;
+  /** Present if it runs: it is a worker that fails its HEALTHCHECK, or it has crashed within the last hour. */
+  readonly running?: 'unhealthy' | 'restarted';
+  /** For a worker: its Compose project and service, or else its name. */
+  readonly group?: string;
+  /** Present if the document mutes its failure. */
+  readonly muted?: true;
   /** The names of the services that its labels define. */
   readonly services: readonly string[];
 }
 
-/** A container without a label that has crashed. It is no problem of the cluster, so `status` ignores it. */
-export interface CrashedWorker extends Omit<CrashedContainer, 'services'> {
+/** A container without a label that has failed. */
+export interface CrashedWorker extends Omit<CrashedContainer, 'services' | 'muted'> {
   readonly datacenter: string;
   readonly node: string;
   /** Its Compose project and service, or else its name. */
   readonly group: string;
+  /** Absent in the reports of earlier releases. */
+  readonly message?: Message;
+  /** Its crash is that Docker could not start it. */
+  readonly notStarted?: true;
 }
 
 export interface LiveProblem {
@@ -288,7 +299,7 @@ export interface LiveProblem {
   readonly prune?: readonly Mute[];
   /** For `name-down`: its instances have left the catalog, so only this watcher knows of it. */
   readonly reaped?: true;
-  /** For `service-crashed` and `container-crashed`. */
+  /** For `service-crashed`, `container-crashed` and `worker-failed`. */
   readonly container?: CrashedContainer;
   /** For `service-withheld`: what is in maintenance. Without an `id`, that is the whole node. */
   readonly maintenance?: readonly { readonly node: string; readonly id?: string }[];
@@ -347,6 +358,10 @@ export interface LiveState {
   readonly problems: readonly LiveProblem[];
   /** Absent if there are none. */
   readonly crashedWorkers?: readonly CrashedWorker[];
+  /** The nodes whose hosts have a registrar, and whose containers are not known now; absent if there are none. */
+  readonly unreadContainers?: readonly { readonly node: string; readonly isPending: boolean }[];
+  /** The number of service instances of running containers that fail an unmuted check; absent if there are none. */
+  readonly failingInstances?: number;
   /** The DNS domain; absent until an agent has reported it. */
   readonly domain?: string;
   readonly optInHosts?: readonly OptInHost[];
@@ -373,6 +388,9 @@ export type LiveEventKind =
   | 'registrar-failed'
   | 'registrar-working'
   | 'service-crashed'
+  | 'worker-failed'
+  | 'worker-unhealthy'
+  | 'container-recovered'
   | 'name-gone'
   | 'name-back'
   | 'redeployed'
@@ -396,6 +414,8 @@ export interface LiveEvent {
   readonly votersAlive?: number;
   readonly voters?: number;
   readonly service?: string;
+  /** The name of an application's container. */
+  readonly container?: string;
   /** The tags that have gone; empty if the whole service has. */
   readonly tags?: readonly string[];
   readonly check?: string;

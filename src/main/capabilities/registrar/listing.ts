@@ -98,7 +98,9 @@ export function listed(
   const sentences = [
     ...(crash === undefined
       ? []
-      : [msg`${crashText(name, crash)}. ${failureAdvice(name, crash.cause === 'start-failed')}`]),
+      : [
+          msg`${crashText(name, crash)}. ${failureAdvice(name, { notStarted: crash.cause === 'start-failed', restarting: state === 'running' || state === 'restarting' })}`,
+        ]),
     ...reasons
       .filter(({ code }) => crash === undefined || (code !== 'not-running' && code !== 'not-labelled'))
       .map((reason) =>

@@ -69,7 +69,7 @@ function causesOf(
   return [
     // Without any instance, a note of the lookup names them.
     ...(registered.length === 0 ? [] : crashes).map(
-      ({ message, name, notStarted }) => msg`${message}. ${failureAdvice(name, notStarted)}`,
+      (crash) => msg`${crash.message}. ${failureAdvice(crash.name, crash)}`,
     ),
     ...(responded ? [responseHint(responded) ?? FULL_OUTPUT] : []),
   ];

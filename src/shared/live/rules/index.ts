@@ -13,7 +13,7 @@ import { ADOPTED_RULES } from './adopted.js';
 import { AGREEMENT_RULE } from './agreement.js';
 import { BACKUP_RULES } from './backups.js';
 import { CONTAINER_DNS_RULES } from './container-dns.js';
-import { FAILED_CONTAINER_RULE } from './failed-containers.js';
+import { FAILED_CONTAINER_RULES } from './failed-containers.js';
 import { FEDERATION_RULES } from './federation.js';
 import { gapProblems } from './gaps.js';
 import { HOST_RULES } from './hosts.js';
@@ -39,7 +39,7 @@ const RULES = [
   AGREEMENT_RULE,
   SECURITY_RULES,
   SERVICE_RULES,
-  FAILED_CONTAINER_RULE,
+  FAILED_CONTAINER_RULES,
   NAMES_RULE,
   CONTAINER_DNS_RULES,
   FEDERATION_RULES,
