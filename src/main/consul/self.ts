@@ -122,6 +122,10 @@ export const selfAnswer = selfBase.transform((answer, context) => {
 });
 export type Self = ReturnType<typeof selfAnswer.parse>;
 
+/** Returns whether an agent seems to be the name server of applications. */
+export const isNameServer = ({ hasRecursors, dns }: Self): boolean =>
+  hasRecursors === true || dns.port === 53;
+
 /** Returns an agent's report for an operation that depends on these parts. @throws RaftyardError blocked, which names the missing fields */
 export function requireReported(self: Self, ...parts: readonly ReportedPart[]): Self {
   const missing = notReported(self, parts);

@@ -18,6 +18,7 @@ import { has } from '../../../shared/versions/index.js';
 import type { Self } from '../../consul/client.js';
 import { attempt } from '../../consul/reading.js';
 import { securityOf } from '../../consul/security.js';
+import { isNameServer } from '../../consul/self.js';
 import { readConfiguration, readLeader, readPeersAsVoters } from '../../probes/raft.js';
 import { toMember } from '../agents/answers.js';
 import type { Observer, ReadOptions, Source } from './observer.js';
@@ -64,7 +65,7 @@ export async function noteSelf(
       datacenter: own.datacenter,
       domain: own.dns.domain,
       ...(own.dns.onlyPassing && { onlyPassing: true as const }),
-      ...((own.hasRecursors || own.dns.port === 53) && { isNameServer: true as const }),
+      ...(isNameServer(own) && { isNameServer: true as const }),
       ...(own.raft && {
         stats: Object.fromEntries(Object.entries(own.raft).filter(([, value]) => value !== null)),
       }),

@@ -11,9 +11,17 @@ import {
 import { crashedInstances, type NodeContainers, withAbsent } from '../../../shared/live/names/crashes.js';
 import { muteHint, mutesFor, verdictText } from '../../../shared/live/names/text.js';
 import type { NameVerdict } from '../../../shared/live/names/types.js';
-import { candidateOf, judgeService } from '../../../shared/live/names/verdict.js';
+import {
+  candidateOf,
+  hasNonePassing,
+  judgeService,
+  type WarningFacts,
+  warningsFail,
+} from '../../../shared/live/names/verdict.js';
 import { gapOf, visibleIn } from '../../../shared/reading.js';
 import { msg, type Text } from '../../../shared/text/index.js';
+import { attempt } from '../../consul/reading.js';
+import { isNameServer } from '../../consul/self.js';
 import type { ClusterAccess } from '../../engine/access/index.js';
 import type { NodeLocation } from '../../engine/agents/servers.js';
 import { readFailedContainers } from '../../engine/observe/health-checks.js';
@@ -85,6 +93,19 @@ function wouldMislead(verdict: NameVerdict, { dns, instances }: LookupResult): b
 const isEmptiedByMaintenance = ({ state, inDns, troubled }: NameVerdict): boolean =>
   state === 'excused' && inDns === 0 && troubled.some(({ standing }) => standing === 'maintenance');
 
+/** Asks a server, as `status` does, because the lookup may have gone to a client. */
+async function readWarningFacts(
+  access: ClusterAccess,
+  datacenter: string,
+  registered: readonly RegisteredInstance[],
+): Promise<WarningFacts> {
+  const server = visibleIn(await attempt(access.query({ datacenter }, ({ api }) => api.self())));
+  return {
+    hasOwnFailure: registered.some(({ checks }) => checks.some(({ status }) => status !== 'passing')),
+    hasNameServer: server !== undefined && isNameServer(server),
+  };
+}
+
 /** Adds the verdict if the name is known to be down, degraded or excused. @throws RaftyardError cancelled */
 export async function withVerdict(
   access: ClusterAccess,
@@ -116,7 +137,9 @@ export async function withVerdict(
   const text = isEmptiedByMaintenance(verdict)
     ? msg`maintenance leaves ${result.name} without an answer`
     : verdictText(verdict, several);
-  const mutes = mutesFor(verdict, several);
+  const failsByWarnings =
+    hasNonePassing(verdict) && warningsFail(verdict, await readWarningFacts(access, datacenter, registered));
+  const mutes = mutesFor(verdict, several, failsByWarnings);
   const hints = [...causesOf(verdict, registered, nodes), ...(mutes.length > 0 ? [muteHint(mutes)] : [])];
   // A service whose tag is down still answers under its own name.
   const state = verdict.state === 'down' && verdict.inDns > 0 ? 'degraded' : verdict.state;

@@ -2,8 +2,9 @@
 import { groupBy } from '../../group-by.js';
 import { isResolvableLabel } from '../../live/lookup-name.js';
 import { isMaintenanceCheck, maintenanceOf } from '../../live/maintenance.js';
-import { isAccepted, needsPassing } from '../../live/names/index.js';
+import { isAccepted, knownVerdicts, warningFactsOf } from '../../live/names/index.js';
 import { serviceKey } from '../../live/names/key.js';
+import { warningsFail } from '../../live/names/verdict.js';
 import { visibleIn } from '../../reading.js';
 import { because, firstOf, msg } from '../../text/index.js';
 import { type Case, type Cause, type CauseRule, observed, running, SLACK_MS } from '../rules/case.js';
@@ -38,6 +39,17 @@ const isPaused = ({ checks }: Instance): boolean =>
   maintenanceOf(checks) !== undefined &&
   checks.every(({ id, status }) => status !== 'critical' || isMaintenanceCheck(id));
 
+/** Without a verdict, nothing shows that the warnings are harmless. */
+function failsByWarnings({ evidence }: Case, datacenter: string, service: string): boolean {
+  const seen = evidence.datacenters.find(({ name }) => name === datacenter);
+  const verdict = knownVerdicts(evidence).get(serviceKey({ datacenter, service }));
+  if (seen === undefined || verdict === undefined) return true;
+  const hasApiCallers = evidence.catalog?.hosts.some(
+    ({ apiClients }) => apiClients && visibleIn(apiClients)?.length,
+  );
+  return warningsFail(verdict, { ...warningFactsOf(seen, service), hasApiCallers });
+}
+
 function withheld(
   c: Case,
   datacenter: string,
@@ -67,13 +79,9 @@ function withheld(
   if (warning === undefined || isCritical(instance)) return undefined;
   if (isAccepted(c.evidence, datacenter, { ...instance, serviceId: id })) return undefined;
   const isStrict = running(c).some(({ settings }) => settings.dns?.onlyPassing);
-  const seen = c.evidence.datacenters.find(({ name }) => name === datacenter);
-  const usesApi = c.evidence.catalog?.hosts.some(
-    ({ apiClients }) => apiClients && visibleIn(apiClients)?.length,
-  );
   return {
     code:
-      isStrict || usesApi || (seen && needsPassing(seen, instance.service))
+      isStrict || failsByWarnings(c, datacenter, instance.service)
         ? 'service-unavailable'
         : 'service-withheld',
     message: (service, nodes) =>

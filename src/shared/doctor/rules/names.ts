@@ -79,7 +79,8 @@ export function mutesOf(c: Case, cause: Cause, symptoms: readonly LiveProblem[])
   // Only `doctor` sees the applications that ask with `?passing`, for which a node's warning is a failure.
   const verdict = knownVerdicts(c.evidence).get(serviceKey(cause));
   const failsByWarnings = code === 'service-unavailable' && isFault(cause);
-  if (failsByWarnings && verdict && offered.length === 0) return mutesFor(verdict, c.datacenters.length > 1);
+  if (failsByWarnings && verdict && offered.length === 0)
+    return mutesFor(verdict, c.datacenters.length > 1, failsByWarnings);
   if (offered.length > 0 || !OF_ABSENCE.has(code) || !isFault(cause)) return offered;
   return missingEntries(c, cause) ?? (tag === undefined ? [{ service, state: 'down' }] : []);
 }

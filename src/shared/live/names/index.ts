@@ -13,7 +13,7 @@ import { checksOf } from '../sight.js';
 import { crashedInstances, type NodeContainers, withAbsent } from './crashes.js';
 import { serviceKey } from './key.js';
 import type { AbsentInstance, JudgedInstance, NameVerdict } from './types.js';
-import { type Candidate, candidateOf, duringRedeploys, judgeService } from './verdict.js';
+import { type Candidate, candidateOf, duringRedeploys, judgeService, type WarningFacts } from './verdict.js';
 
 export function containersIn({ survey }: Evidence, { planned }: DatacenterEvidence): NodeContainers[] {
   const nodes = new Map(planned?.map(({ host, name }) => [host, name]));
@@ -149,10 +149,7 @@ export function isAccepted(
 
 const suspectServices = oncePer((seen: DatacenterEvidence): ReadonlySet<string> => suspectsIn(seen).services);
 
-/**
- * Returns whether it is a failure that warnings empty `?passing` for a service. A warning of a whole node, such as one about its disk, is
- * none where the applications use DNS.
- */
-export const needsPassing = (seen: DatacenterEvidence, service: string): boolean =>
-  suspectServices(seen).has(service.toLowerCase()) ||
-  !seen.servers.some(({ self }) => lastKnown(self)?.isNameServer);
+export const warningFactsOf = (seen: DatacenterEvidence, service: string): WarningFacts => ({
+  hasOwnFailure: suspectServices(seen).has(service.toLowerCase()),
+  hasNameServer: seen.servers.some(({ self }) => lastKnown(self)?.isNameServer),
+});

@@ -69,11 +69,7 @@ export function isReaped({ troubled }: NameVerdict): boolean {
  * Returns the exact entries of `mute` that accept what fails in a verdict. A harmless warning gets none, because its entry would fail
  * `status` as soon as the warning ends.
  */
-export const mutesFor = (
-  verdict: NameVerdict,
-  several: boolean,
-  warningsFail = hasNonePassing(verdict),
-): Mute[] =>
+export const mutesFor = (verdict: NameVerdict, several: boolean, warningsFail: boolean): Mute[] =>
   verdict.mutes
     .filter(({ check }) => warningsFail || check !== 'warning')
     .map((mute) => ({ ...(several && { datacenter: verdict.datacenter }), ...mute }));

@@ -2,10 +2,10 @@
 import { msg } from '../../text/index.js';
 import { mutesExcept } from '../../values/mutes.js';
 import { type DatacenterEvidence, isPending, PENDING } from '../evidence.js';
-import { needsPassing, verdictsOf } from '../names/index.js';
+import { verdictsOf, warningFactsOf } from '../names/index.js';
 import { goneText, isReaped, muteHint, mutesFor, verdictText } from '../names/text.js';
 import type { NameVerdict } from '../names/types.js';
-import { hasNonePassing } from '../names/verdict.js';
+import { warningsFail } from '../names/verdict.js';
 import { problem, VERDICT_CODES } from '../problems.js';
 import { checksOf } from '../sight.js';
 import type { LiveEvent, LiveProblem } from '../types.js';
@@ -23,10 +23,10 @@ function problemsOf(verdict: NameVerdict, seen: DatacenterEvidence, cluster: Clu
     return troubled.some(({ standing }) => standing === 'waiting')
       ? [problem('name-waiting', place, message)]
       : [];
-  const warningsFail = hasNonePassing(verdict) && needsPassing(seen, service);
-  const degraded = warningsFail ? 'service-unavailable' : 'name-degraded';
+  const failsByWarnings = warningsFail(verdict, warningFactsOf(seen, service));
+  const degraded = failsByWarnings ? 'service-unavailable' : 'name-degraded';
   // The document still has a lapsed entry, which must be removed first.
-  const mutes = mutesExcept(mutesFor(verdict, several, warningsFail), cluster.evidence.lapsed);
+  const mutes = mutesExcept(mutesFor(verdict, several, failsByWarnings), cluster.evidence.lapsed);
   const hint = mutes.length === 0 ? undefined : muteHint(mutes);
   return [
     {
