@@ -1,10 +1,25 @@
-/** Advice on how to see the response to an HTTP check, whose output is shown without its body. */
+/** Advice on a failing HTTP check: the label that it needs, and how to see its response, whose body is not shown. */
 import { commandLine } from '../shell/quote.js';
 import { type Message, msg } from '../text/index.js';
+import { type CheckRemedy, checkRemedy, parseHttpCheckName } from '../values/check-remedy.js';
 import { isIpAddress, isLoopback, parseEndpoint } from '../values/index.js';
 
-/** The names that the registrar gives its checks. Other checks may send headers or a body, which their output does not show. */
-const NAMES = ['HTTP check', 'HTTPS check'];
+interface FailingCheck {
+  readonly name: string;
+  readonly output: string;
+}
+
+const REMEDIES: Readonly<Record<CheckRemedy, Message>> = {
+  'set-host': msg`If the application demands its public host name or HTTPS, give its container the label SERVICE_CHECK_HTTP_HOST with that name, such as shop.example.`,
+  'change-path': msg`The application redirects its check. Give the check a path that answers 200.`,
+};
+
+/** Returns what to change in a container's labels; undefined if the check is not the registrar's, or its output calls for nothing. */
+export function labelHint({ name, output }: FailingCheck): Message | undefined {
+  const form = parseHttpCheckName(name);
+  const remedy = form && checkRemedy(output, { isHttps: form.isHttps, hasHost: form.host !== undefined });
+  return remedy && REMEDIES[remedy];
+}
 
 /**
  * Consul's summary of a response has the check's own URL, whereas an error names the target of a redirect, which the container chose.
@@ -17,23 +32,38 @@ function methodOptions(method: string): string[] {
   return method === 'HEAD' ? ['-I'] : ['-X', method];
 }
 
-/** Returns the hint with the `curl` command that repeats a check's request; undefined if it is not the registrar's, or got no response. */
-export function responseHint(check: { readonly name: string; readonly output: string }): Message | undefined {
+/** Returns the options with which `curl` sends the headers of a check, or else follows redirects as it does. */
+function requestOptions(scheme: string | undefined, host: string | undefined): string[] {
+  // The check got a response, so the certificate is not what fails.
+  const flags = scheme === 'https' ? '-gik' : '-gi';
+  if (host !== undefined) return [flags, '-H', `Host: ${host}`, '-H', 'X-Forwarded-Proto: https'];
+  // Older versions follow a redirect to almost any protocol.
+  return [`${flags}L`, '--proto-redir', '-all,http,https'];
+}
+
+/**
+ * Returns the hint with the `curl` command that repeats a check's request; undefined if it got no response, or is not the registrar's.
+ * Other checks may send headers or a body, which their output does not show.
+ */
+export function responseHint(check: FailingCheck): Message | undefined {
   const [, method, scheme, target = '', path] = SUMMARY.exec(check.output) ?? [];
-  if (method === undefined || !NAMES.includes(check.name)) return undefined;
+  const form = parseHttpCheckName(check.name);
+  if (method === undefined || form === undefined) return undefined;
   const { address = '', port } = parseEndpoint(target) ?? {};
   if (port === undefined || !isIpAddress(address) || isLoopback(address)) return undefined;
   const command = commandLine([
     'curl',
-    // The check got a response, so the certificate is not what fails.
-    scheme === 'https' ? '-gikL' : '-giL',
-    // Older versions follow a redirect to almost any protocol.
-    '--proto-redir',
-    '-all,http,https',
+    ...requestOptions(scheme, form.host),
     ...methodOptions(method),
     `${scheme}://${target}${path}`,
   ]);
   return msg`To see the response, run \`${command}\` on the container’s host.`;
+}
+
+/** Returns {@link labelHint} and {@link responseHint} as one hint. */
+export function checkHint(check: FailingCheck): Message | undefined {
+  const [label, response] = [labelHint(check), responseHint(check)];
+  return label && response ? msg`${label} ${response}` : (label ?? response);
 }
 
 export const hasResponse = ({

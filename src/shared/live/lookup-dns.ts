@@ -24,6 +24,8 @@ export interface DnsEvidence extends Pick<LookupResult, 'name' | 'question' | 's
   readonly outdated: ReadonlySet<string>;
   /** The name was given with its domain, or applications seem to use DNS. */
   readonly needsDns: boolean;
+  /** The name was given with its domain, and the user chose this agent. */
+  readonly needsDnsHere: boolean;
 }
 
 /** The reasons that are left for an instance whose tags and health admit it to DNS. */
@@ -201,9 +203,19 @@ function ofUnusable(evidence: DnsEvidence, { healthy, usable, unusable, given }:
   };
 }
 
-/** Returns what keeps DNS from giving a name's healthy instances; undefined if nothing does, or if the agent serves no DNS. */
+const ofDisabled = ({ name, node }: DnsEvidence): DnsVerdict => ({
+  state: 'failed',
+  cause: 'disabled',
+  visible: 0,
+  message: msg`DNS does not answer ${name}: it is turned off on ${node} (ports.dns)`,
+  hints: [
+    msg`Ask an agent that serves DNS. If applications use only the HTTP API, look up the name without its domain.`,
+  ],
+});
+
+/** Returns what keeps DNS from giving a name's healthy instances; undefined if nothing does, or if the agent need not serve DNS. */
 export function judgeDns(evidence: DnsEvidence): DnsVerdict | undefined {
-  if (!servesDns(evidence)) return undefined;
+  if (!servesDns(evidence)) return evidence.needsDnsHere ? ofDisabled(evidence) : undefined;
   const rejection = ofToken(evidence);
   if (rejection !== undefined) return rejection;
   const sorted = sortHealthy(evidence);

@@ -165,6 +165,8 @@ export function noteText(note: LookupNote): Message {
       return msg`containers resolve only the full name, ${note.name}`;
     case 'port-differs':
       return msg`port ${String(note.port)} may not reach this service, whose instances are registered with ${note.registered.map(String)}`;
+    case 'check-labels':
+      return msg`${note.id} on ${note.node} fails its check. ${note.hint}`;
     case 'container-missing':
       return containerText(note);
     case 'more-containers':

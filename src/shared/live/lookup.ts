@@ -2,6 +2,7 @@
 import { groupBy } from '../group-by.js';
 import type { Text } from '../text/message.js';
 import { canonicalAddress, endpoint, isLoopback } from '../values/index.js';
+import { labelHint } from './check-response.js';
 import type { LookupQuestion } from './lookup-name.js';
 import type { TracedPath } from './lookup-path.js';
 import { isMaintenanceCheck, maintenanceOf } from './maintenance.js';
@@ -137,6 +138,8 @@ export type LookupNote =
   | { readonly code: 'full-name-needed'; readonly name: string }
   /** Some instances have other ports than the one in the URL that was entered. */
   | { readonly code: 'port-differs'; readonly port: number; readonly registered: readonly number[] }
+  /** The first instance whose failing check calls for this change of its container's labels. */
+  | { readonly code: 'check-labels'; readonly id: string; readonly node: string; readonly hint: Text }
   /** A container that seems meant to provide the service. `registeredAs` has its other service names, and is empty if it was skipped. */
   | {
       readonly code: 'container-missing';
@@ -167,9 +170,16 @@ export interface DnsVerdict {
   readonly state: 'failed' | 'warning' | 'unknown';
   /**
    * `hidden`: by ACLs. `outdated`: the server that answers lacks them. `unanswered`: for no known reason. `unread`: a request failed.
-   * `address-invalid`: their address is neither an IP address nor a host name.
+   * `address-invalid`: their address is neither an IP address nor a host name. `disabled`: the agent serves no DNS.
    */
-  readonly cause: 'token-rejected' | 'hidden' | 'outdated' | 'unanswered' | 'unread' | 'address-invalid';
+  readonly cause:
+    | 'token-rejected'
+    | 'hidden'
+    | 'outdated'
+    | 'unanswered'
+    | 'unread'
+    | 'address-invalid'
+    | 'disabled';
   /** The number of passing instances that DNS may see. Present only if `--min-healthy` counts these instead of all. */
   readonly visible?: number;
   readonly message: Text;
@@ -442,4 +452,15 @@ export function lookupCommands(
   // An environment variable keeps the token out of the shell history.
   const token = acl ? ' -H "X-Consul-Token: $CONSUL_HTTP_TOKEN"' : '';
   return [at, ...(question.kind === 'node' ? [] : [`${at} SRV`]), `curl${token} '${url}'`];
+}
+
+/** Returns a note for each change of labels that the failing checks call for. */
+export function checkLabelNotes(instances: readonly RegisteredInstance[]): LookupNote[] {
+  const notes = instances.flatMap(({ id, node, checks }) =>
+    checks.flatMap((check) => {
+      const hint = check.status === 'critical' ? labelHint(check) : undefined;
+      return hint === undefined ? [] : { code: 'check-labels' as const, id, node, hint };
+    }),
+  );
+  return [...groupBy(notes, ({ hint }) => hint).values()].map(([first]) => first);
 }

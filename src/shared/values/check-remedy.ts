@@ -10,6 +10,16 @@ export interface HttpCheckForm {
   readonly hasHost: boolean;
 }
 
+/** Returns the name of the registrar's check. It tells readers of the catalog, which has no headers, what the check sends as `Host`. */
+export const httpCheckName = (scheme: string, host: string | undefined): string =>
+  `${scheme.toUpperCase()} check${host === undefined ? '' : ` for ${host}`}`;
+
+/** Returns what a name of {@link httpCheckName} says; undefined for any other name. */
+export function parseHttpCheckName(name: string): { isHttps: boolean; host: string | undefined } | undefined {
+  const [, scheme, host] = /^(HTTPS?) check(?: for ([A-Za-z\d][A-Za-z\d.:-]{0,258}))?$/.exec(name) ?? [];
+  return scheme === undefined ? undefined : { isHttps: scheme === 'HTTPS', host };
+}
+
 /** Consul's output for a response, such as `HTTP GET http://10.0.0.1:8080/: 400 Bad Request Output: `. */
 const RESPONSE = /^HTTP [A-Z]+ \S+: (\d{3})\b/;
 /** Go's error names the URL of the last request, which after a redirect is not the check's own. */

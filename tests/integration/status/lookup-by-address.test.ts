@@ -129,6 +129,40 @@ it('offers a mute only after the reasons', async () => {
   expect(lines.filter((line) => line.includes('mute'))).toEqual([lines.at(-1)]);
 });
 
+it('fails for a name with its domain if the agent serves no DNS', async () => {
+  const consul = await plainConsul();
+  onTestFinished(() => consul.stop());
+  const agent = { consul, file: await imported(consul.address) };
+  await put(agent, 'catalog/register', { Node: 'apps', Address: '192.0.2.1', Service: { Service: 'web' } });
+  const stdout = expect.stringContaining(`DNS does not answer ${WEB}: it is turned off`);
+  for (const options of [[], ['--min-healthy', '1', '--timeout', '0s']]) {
+    expect(await lookup(agent, WEB, ...options)).toMatchObject({ code: 1, stdout });
+    expect(await lookup(agent, 'web', ...options)).toMatchObject({ code: 0 });
+  }
+});
+
+it('offers to mute a warning only if it fails status', async () => {
+  // Having a recursor shows that applications use DNS.
+  const config = { recursors: [`127.0.0.1:${usual.consul.ports.dns}`] };
+  const consul = await plainConsul({ dns: true, config });
+  onTestFinished(() => consul.stop());
+  const agent = { consul, file: await imported(consul.address) };
+  for (const [ServiceID, fails] of [
+    ['', false],
+    ['web', true],
+  ] as const) {
+    await put(agent, 'catalog/register', {
+      Node: 'apps',
+      Address: '192.0.2.1',
+      Service: { Service: 'web', Port: 80 },
+      Check: { CheckID: `disk${ServiceID}`, Name: 'disk', ServiceID, Status: 'warning', Output: 'full' },
+    });
+    const { stdout } = await lookup(agent, WEB);
+    const { code } = await cli(['status', agent.file]);
+    expect([stdout.includes('mute'), code], stdout).toEqual([fails, fails ? 1 : 0]);
+  }
+});
+
 it.runIf(!reaches(programVersion(), '1.17.0'))('blames no agent behind a load balancer', async () => {
   await register('passing 192.0.2.7');
   let turns = 0;

@@ -41,6 +41,7 @@ interface Scene {
   readonly dns: readonly number[] | 'NXDOMAIN' | 'SERVFAIL' | 'alias' | 'by address' | 'closed port';
   readonly acl?: Partial<DnsAccess>;
   readonly needsDns?: boolean;
+  readonly needsDnsHere?: boolean;
   readonly settings?: Partial<typeof SETTINGS>;
   readonly outdated?: ReadonlySet<string>;
   readonly tag?: string;
@@ -85,6 +86,7 @@ function evidenceOf({
     acl,
     outdated,
     needsDns,
+    needsDnsHere: scene.needsDnsHere ?? false,
     knowsSettings: scene.knowsSettings ?? true,
   };
 }
@@ -105,6 +107,8 @@ it.each<[string, Scene]>([
   ['fine', { dns: 'by address' }],
   ['fine', { dns: 'by address', acl: ALL }],
   ['fine', { dns: 'by address', acl: NONE, settings: { port: -1 } }],
+  ['failed disabled 0', { dns: 'by address', needsDnsHere: true, settings: { port: -1 } }],
+  ['fine', { dns: 'by address', needsDnsHere: true }],
   ['fine', { dns: 'NXDOMAIN', acl: NONE, registered: [] }],
   ['failed hidden 0', { dns: 'NXDOMAIN', acl: NONE }],
   ['failed hidden 0', { dns: 'by address', acl: NONE }],

@@ -4,6 +4,7 @@ import { hostsNeeded } from '../../../shared/availability.js';
 import { isMuted } from '../../../shared/doctor/muted.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import {
+  checkLabelNotes,
   type DnsReply,
   type DnsSettings,
   type DnsVerdict,
@@ -38,6 +39,7 @@ import { faultsOf } from '../../../shared/versions/index.js';
 import { apiEndpoint, type Self, Unreadable } from '../../consul/client.js';
 import { askDns } from '../../consul/dns.js';
 import { attempt } from '../../consul/reading.js';
+import { isNameServer } from '../../consul/self.js';
 import { isBalanced } from '../../engine/access/connected-agent.js';
 import { type ClusterAccess, openCluster } from '../../engine/access/index.js';
 import { type AgentSelector, leaderName } from '../../engine/access/ssh.js';
@@ -167,7 +169,7 @@ function usesDns(
 ): boolean {
   const service = question.kind === 'service' ? question.service : undefined;
   return (
-    (dns !== undefined || self?.hasRecursors === true || self?.dns.port === 53) &&
+    (dns !== undefined || (self !== undefined && isNameServer(self))) &&
     !['dns-denied', 'dns-hidden'].some((code) => isMuted(mute, { code, datacenter, service }))
   );
 }
@@ -274,7 +276,10 @@ export async function resolveName(
     const aclNotes = acl === null ? [] : dnsAclNotes(instances, acl, dnsRemedy(topology, acl.dnsToken));
     if (acl?.gap !== undefined && !acl.rejected && instances.some(({ inDns }) => !inDns))
       aclNotes.push({ code: 'unread', of: 'dns-access', reason: acl.gap.reason });
-    const needsDns = hasDomain(name, settings.domain) || usesDns(topology, self, question, datacenter);
+    const isDnsName = hasDomain(name, settings.domain);
+    // Where Raftyard chose the agent, applications may ask another one.
+    const isChosenByUser = login === null || selector.node !== undefined;
+    const needsDns = isDnsName || usesDns(topology, self, question, datacenter);
     const evidence: DnsEvidence = {
       name: whole,
       node: balanced ? msg`an agent behind ${host}` : askedNode || host,
@@ -286,6 +291,7 @@ export async function resolveName(
       acl,
       outdated,
       needsDns,
+      needsDnsHere: isDnsName && isChosenByUser,
     };
     const verdict = judgeDns(evidence);
     const expected = expectedInDns(evidence);
@@ -318,6 +324,7 @@ export async function resolveName(
       notes: [
         ...http.notes,
         ...aclNotes,
+        ...checkLabelNotes(registered),
         ...sharedEndpointNotes(instances),
         ...limitNotes(settings, dns.replies),
       ],

@@ -1,7 +1,7 @@
 /** Health checks, and how they have changed. */
 import { Activity } from 'lucide-react';
 import type { ReactNode } from 'react';
-import { responseHint } from '../../../shared/live/check-response.js';
+import { checkHint } from '../../../shared/live/check-response.js';
 import { changesWithin, type LiveCheck, type LiveService, worstOf } from '../../../shared/live/index.js';
 import { msg, plural } from '../../../shared/text/index.js';
 import { useSay, useTime } from '../../i18n/index.js';
@@ -19,7 +19,7 @@ interface CheckRowProps {
 export function CheckRow({ check, children }: CheckRowProps) {
   const say = useSay();
   const health = worstOf([check]);
-  const hint = check.status === 'passing' ? undefined : responseHint(check);
+  const hint = check.status === 'passing' ? undefined : checkHint(check);
   return (
     <div className={styles.check}>
       <Dot tone={HEALTH_TONES[health]} size={7} />

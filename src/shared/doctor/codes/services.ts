@@ -170,7 +170,7 @@ export const SERVICE_CODES = {
   ),
   'check-flapping': entry(
     msg`A check keeps failing and recovering`,
-    msg`Find out why the application fails at times. If brief failures are acceptable, raise the check’s timeout or failures_before_critical.`,
+    msg`Find out why the application fails at times. If brief failures are acceptable, raise the check’s timeout or failures_before_critical (for a container, the label SERVICE_CHECK_FAILURES_BEFORE_CRITICAL).`,
     'Check missed TTL, is now critical',
   ),
   'check-not-run': entry(

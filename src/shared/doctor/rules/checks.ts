@@ -1,7 +1,7 @@
 /** Why health checks fail. */
 
 import { groupBy } from '../../group-by.js';
-import { FULL_OUTPUT, hasResponse, responseHint } from '../../live/check-response.js';
+import { FULL_OUTPUT, hasResponse, labelHint, responseHint } from '../../live/check-response.js';
 import { type ObservedCheck, type ObservedInstance, SERF } from '../../live/index.js';
 import { isMaintenanceCheck } from '../../live/maintenance.js';
 import { isAccepted, judgedInstance, verdictsOf } from '../../live/names/index.js';
@@ -33,6 +33,10 @@ interface Verdict {
   readonly next?: Message;
 }
 
+const REJECTED: Verdict = {
+  code: 'check-rejected',
+  message: (what, nodes) => msg`${what} on ${nodes} responds, but refuses the request of its check`,
+};
 const BY_OUTPUT: readonly (readonly [RegExp, Verdict])[] = [
   [
     /no such host|server misbehaving|lookup \S+( on \S+)?: /,
@@ -51,13 +55,7 @@ const BY_OUTPUT: readonly (readonly [RegExp, Verdict])[] = [
       ofNode: (name, nodes) => msg`the check “${name}” on ${nodes} fails its TLS handshake`,
     },
   ],
-  [
-    /^HTTP \S+ \S+ (400|401|403|404|405)\b|unknown service grpc/,
-    {
-      code: 'check-rejected',
-      message: (what, nodes) => msg`${what} on ${nodes} responds, but refuses the request of its check`,
-    },
-  ],
+  [/^HTTP \S+ \S+ (400|401|403|404|405)\b|unknown service grpc/, REJECTED],
   [
     /executable file not found|fork\/exec|: (command )?not found/,
     {
@@ -159,6 +157,13 @@ const EXCUSED: Readonly<Partial<Record<Standing, Verdict>>> = {
 };
 
 const OF_WHOLE_NODE = msg`If the check is meant for one service, add service_id to its definition, so that it no longer hides the node’s other services. Then repair what it tests.`;
+
+function verdictByOutput(check: ObservedCheck): Verdict {
+  // After a redirect, the output blames the certificate or the name of its target.
+  const next = labelHint(check);
+  if (next !== undefined) return { ...REJECTED, next };
+  return BY_OUTPUT.find(([pattern]) => pattern.test(check.output))?.[1] ?? UNHEALTHY;
+}
 
 /** Returns the next step for a failing check, with where to read the response. */
 function nextFor({ code, next }: Pick<Verdict, 'code' | 'next'>, check: ObservedCheck): Message | undefined {
@@ -281,7 +286,7 @@ function causesIn(c: Case, datacenter: string, checks: readonly ObservedCheck[],
           ? AT_LOOPBACK
           : twins.length > 0 && GENERATED_ID.test(check.serviceId)
             ? { ...ZOMBIE, likely: true as const }
-            : (proxied ?? BY_OUTPUT.find(([pattern]) => pattern.test(check.output))?.[1] ?? UNHEALTHY);
+            : (proxied ?? verdictByOutput(check));
       const isRisk = isDegraded(check) && !isReplaced && CODES[verdict.code].canBeRisk;
       return {
         check,

@@ -3,7 +3,7 @@ import { groupBy } from '../../group-by.js';
 import { complete, gapOf, partial, type Reading, visibleIn } from '../../reading.js';
 import { asAgent, asNode, because, firstOf, type Message, msg, offering, suggest } from '../../text/index.js';
 import { howToEndTurn, whoHoldsTurn } from '../../values/turn-words.js';
-import { responseHint } from '../check-response.js';
+import { checkHint } from '../check-response.js';
 import { type Evidence, isPending, PENDING } from '../evidence.js';
 import { SERF } from '../lookup.js';
 import { replaceToken } from '../lookup-dns.js';
@@ -41,7 +41,7 @@ function checkProblem(evidence: Evidence, datacenter: string, check: ObservedChe
           'check-critical',
           { ...place, service },
           because(msg`service ${which} on ${asNode(node)} is critical: ${name}`, detail),
-          responseHint(check),
+          checkHint(check),
         )
       : problem(
           'service-maintenance',

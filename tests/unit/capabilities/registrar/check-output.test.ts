@@ -6,7 +6,8 @@ import { mappingOptions } from '../../../../src/shared/capabilities/registrar/de
 import { mapContainers } from '../../../../src/shared/capabilities/registrar/labels/mapping.js';
 import { evaluate } from '../../../../src/shared/doctor/index.js';
 import { parseReport } from '../../../../src/shared/doctor/report.js';
-import { responseHint } from '../../../../src/shared/live/check-response.js';
+import { checkHint, responseHint } from '../../../../src/shared/live/check-response.js';
+import { checkLabelNotes } from '../../../../src/shared/live/lookup.js';
 import { complete } from '../../../../src/shared/reading.js';
 import { english } from '../../../../src/shared/text/index.js';
 import { readTopology, serialiseTopology } from '../../../../src/shared/topology/index.js';
@@ -72,6 +73,23 @@ describe('the hint for a failing check', () => {
     expect(commandFor(output)).toBeUndefined();
   });
 
+  it('sends the headers of a check with a host, follows no redirect, and advises another path', () => {
+    const labels = { SERVICE_CHECK_HTTP: '/', SERVICE_CHECK_HTTP_HOST: 'shop.example:8443' };
+    const { Name: name = '', HTTP } = checkOf({ labels }) ?? {};
+    expect(english(checkHint({ name, output: `HTTP GET ${HTTP}: 302 Found` }) ?? '')).toContain(
+      `answers 200. To see the response, run \`curl -gi -H 'Host: shop.example:8443' -H 'X-Forwarded-Proto: https' ${HTTP}\``,
+    );
+  });
+
+  it('names the label once in a lookup, and only for a check of the registrar that lacks it', () => {
+    const output = 'HTTP GET http://10.0.0.1:8080/: 400 Bad Request';
+    const instances = ['Service check', 'HTTP check for a', 'HTTP check', 'HTTPS check'].map((name) => ({
+      ...{ node: 'node1', id: name, address: '10.0.0.1', port: 8080, tags: [], nodeChecks: [] },
+      checks: [{ id: 'service:web', name, status: 'critical' as const, output }],
+    }));
+    expect(checkLabelNotes(instances)).toMatchObject([{ code: 'check-labels', id: 'HTTP check' }]);
+  });
+
   it('is part of the problem in status', () => {
     const check = {
       ...{ node: 'node1', id: 'service:web-1', name: 'HTTP check', serviceId: 'web-1', service: 'web' },
@@ -83,14 +101,27 @@ describe('the hint for a failing check', () => {
     ]);
   });
 
-  it('follows the advice of doctor', () => {
+  function adviceOfDoctor(change = (report: string) => report): string {
     const file = 'tests/fixtures/doctor-reports/proxy-and-own-recursor.json.br';
     const text = brotliDecompressSync(readFileSync(file))
       .toString()
       .replace('".example.com"', '"198.18.0.0/15"')
       .replaceAll("Service 'web' check", 'HTTP check');
-    const { findings } = evaluate(parseReport(text, file).evidence);
-    expect(english(findings.find(({ code }) => code === 'check-rejected')?.next ?? '')).toContain(
+    const { findings } = evaluate(parseReport(change(text), file).evidence);
+    return english(findings.find(({ code }) => code === 'check-rejected')?.next ?? '');
+  }
+
+  it.each([
+    'HTTP GET http://198.18.7.11:8080/health: 400 Bad Request',
+    'Get https://198.18.7.11:8080/health: http: server gave HTTP response to HTTPS client',
+    'Get https://shop.example/health: dial tcp: lookup shop.example: no such host',
+  ])('makes doctor advise the label for %s', (output) => {
+    const advice = adviceOfDoctor((report) => report.replaceAll(/HTTP GET http[^"]*/g, output));
+    expect(advice).toContain('SERVICE_CHECK_HTTP_HOST');
+  });
+
+  it('follows the advice of doctor', () => {
+    expect(adviceOfDoctor()).toContain(
       `without a login. To see the response, run \`${CURL} http://198.18.7.11:8080/health\``,
     );
   });

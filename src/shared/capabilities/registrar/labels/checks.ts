@@ -1,4 +1,5 @@
 /** The checks of a service: one from `SERVICE_CHECK_*`, and one that mirrors the container's HEALTHCHECK. */
+import { httpCheckName } from '../../../values/check-remedy.js';
 import { durationMs } from '../../../values/duration.js';
 import { holdsCredentials } from './credentials.js';
 import type { PortSettings } from './labels.js';
@@ -119,7 +120,7 @@ function probe(
     const method = value(`${scheme}_method`);
     const host = value('http_host');
     return {
-      Name: `${scheme.toUpperCase()} check`,
+      Name: httpCheckName(scheme, host),
       HTTP: `${scheme}://${target}${path}`,
       ...(method === undefined ? {} : { Method: method.toUpperCase() }),
       ...(scheme === 'https' ? verify : {}),
