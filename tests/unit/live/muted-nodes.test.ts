@@ -1,6 +1,6 @@
 /** The entry of a node that is down. */
 import { expect, it } from 'vitest';
-import type { Evidence } from '../../../src/shared/live/evidence.js';
+import { type Evidence, NO_LOGIN } from '../../../src/shared/live/evidence.js';
 import { Alerts, type LiveStatus } from '../../../src/shared/live/index.js';
 import { NameMemory } from '../../../src/shared/live/names/memory.js';
 import { complete } from '../../../src/shared/reading.js';
@@ -43,6 +43,15 @@ const codesOf = (seen: Evidence): string =>
 
 const FAILED = cluster({ node4: 'failed' });
 const STOPPED = withContainers(cluster({ node4: 'left' }), { node4: 'exited' });
+
+it('blames the host, not Docker, if there was no login with which to ask Docker', () => {
+  const lost = withHost(cluster({ node3: 'failed' }), 'node3', {
+    login: complete(true),
+    container: NO_LOGIN,
+  });
+  expect(codesOf(lost)).toContain('host-unreachable');
+  expect(codesOf(lost)).not.toContain('docker-unavailable');
+});
 
 it.each<[string, Evidence, string]>([
   ['has failed', FAILED, 'node4'],

@@ -14,6 +14,8 @@ import { DISK_RULE, fullDockerDisk, METADATA_RULE } from './disks.js';
 import { type Cluster, eachHost, nodesByHost, rule, wholeCluster } from './rule.js';
 import { lostServerHint } from './split.js';
 
+const NO_SSH: Gap = { cause: 'failed', reason: msg`SSH does not respond` };
+
 const STOPPED: Readonly<Record<Exclude<ContainerState, 'running'>, (node: string) => Message>> = {
   exited: (node) => msg`the container of ${asAgent(node)} has stopped`,
   missing: (node) => msg`${asAgent(node)} has no container`,
@@ -86,7 +88,9 @@ export const HOST_RULES = [
     over: hostsWithNodes,
     needs: () => ({}),
     check: (_, { name, login, container, node, place }, cluster) => {
-      const [ofLogin, ofDocker] = [failureOf(login), failureOf(container)];
+      const ofDocker = failureOf(container);
+      // Docker was not asked if the login failed, although other work may since have ended without an error.
+      const ofLogin = failureOf(login) ?? (ofDocker?.cause === 'no-access' ? NO_SSH : undefined);
       if (ofLogin === undefined && ofDocker?.code === 'docker-not-running')
         return [stoppedDocker(cluster, place, ofDocker)];
       const found = ofLogin
