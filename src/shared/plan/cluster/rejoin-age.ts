@@ -131,6 +131,7 @@ export function confirmStaleStart(builder: PlanBuilder, datacenter: string, refu
   builder.issue({
     severity: 'confirm',
     code: 'off-too-long',
+    scope: [...refused.nodes.keys()],
     message: msg`${datacenter} was stopped for ${howLong(longest)}, and Consul refuses to start servers after ${refused.hours} hours (server_rejoin_age_max): ${[...refused.nodes.keys()]}. Raftyard starts them anyway, with their existing data: confirm that no other server of this cluster runs elsewhere or was replaced in the meantime`,
   });
 }
