@@ -5,6 +5,8 @@ import { mayStop } from './stop-signal.js';
 
 /** Docker waits up to a minute between the runs of a restart loop. */
 const STREAK_GAP_MS = 5 * 60_000;
+/** Docker too counts a run of this length as successful. */
+const SUCCESSFUL_RUN_MS = 10_000;
 /** A container that runs this long after a signal has ignored it. */
 const SIGNAL_MS = 5 * 60_000;
 /** A container that is removed while the registrar is down keeps its entry. */
@@ -21,6 +23,9 @@ export class Exits {
   /** When Docker last sent each running container a signal that may stop it. */
   readonly #signaledAt = new Map<string, number>();
 
+  /** When each running container started, if the registrar saw that. */
+  readonly #runningSince = new Map<string, number>();
+
   /** @param all is replaced by each change */
   constructor(public all: ContainerExits) {}
 
@@ -29,6 +34,9 @@ export class Exits {
     const at = timeNano === undefined ? time * 1000 : timeNano / 1e6;
     const last = this.all[ID];
     const isSignaled = at - (this.#signaledAt.get(ID) ?? 0) < SIGNAL_MS;
+    const runMs = at - (this.#runningSince.get(ID) ?? this.#startedAt);
+    if (Action === 'start') this.#runningSince.set(ID, at);
+    if (Action === 'die' || Action === 'destroy') this.#runningSince.delete(ID);
     if (Action === 'kill' && mayStop(Number(Attributes?.signal))) this.#signaledAt.set(ID, at);
     if (['start', 'die', 'destroy'].includes(Action)) this.#signaledAt.delete(ID);
     if (Action === 'destroy') this.#forget(ID);
@@ -40,7 +48,9 @@ export class Exits {
     if (Action !== 'die' || Number.isNaN(code) || (code === LOST && at < this.#startedAt)) return;
     const requested = isShutdown || isSignaled || code === INTERRUPTED;
     const before = last !== undefined && at - last.at < STREAK_GAP_MS ? last.streak : 0;
-    this.#set(ID, { at, requested, code, streak: requested ? 0 : before + 1 });
+    // A queue worker may end after each batch, and rely on its restart policy.
+    const isByDesign = code === 0 && runMs >= SUCCESSFUL_RUN_MS;
+    this.#set(ID, { at, requested, code, streak: requested || isByDesign ? 0 : before + 1 });
   }
 
   /** Records a request to stop, whether or not the registrar sees the exit. */

@@ -8,7 +8,7 @@ export interface ContainerExit {
   readonly requested: boolean;
   /** Absent if the registrar saw only the request. */
   readonly code?: number;
-  /** How many times in quick succession it has exited without a request. */
+  /** How many times in quick succession it has exited without a request. A run that lasted, and ended with code 0, ends the streak. */
   readonly streak: number;
 }
 
