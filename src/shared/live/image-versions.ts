@@ -4,6 +4,9 @@ import { groupBy } from '../group-by.js';
 interface Image {
   readonly image: string;
   readonly digests?: readonly string[];
+  readonly imageId?: string;
+  /** Only the IDs of one host can be compared. */
+  readonly host?: string;
 }
 
 interface Reference {
@@ -65,20 +68,43 @@ interface Versions {
   readonly count: number;
 }
 
-/** Equal tags differ only if the registry's digests prove it. Image IDs prove nothing, because each host's build has its own. */
+type Described = Reference & Pick<Image, 'imageId' | 'host'>;
+
+/** Returns how many different images each host has among these. */
+const imagesPerHost = (same: readonly Described[]): Map<string | undefined, number> =>
+  new Map(
+    [...groupBy(same, ({ host }) => host)].map(([host, own]) => [
+      host,
+      host === undefined ? 1 : new Set(own.flatMap(({ imageId }) => imageId ?? [])).size,
+    ]),
+  );
+
+/** Returns the number of versions among images of one name, and a function that returns what tells one from the others. */
+function versionsOfName(same: readonly Described[]) {
+  const releases = releasesOf(same);
+  const perHost = imagesPerHost(same);
+  const count = Math.max(1, releases.length, ...perHost.values());
+  const markOf = ({ digests, imageId, host }: Described): string | undefined => {
+    const [digest] = releases.find((release) => release.includes(digests[0] ?? '')) ?? [];
+    if (count > 1 && digest !== undefined) return digest;
+    return (perHost.get(host) ?? 0) > 1 ? imageId : undefined;
+  };
+  return { count, markOf };
+}
+
+/** Equal tags differ if the registry's digests do, or the image IDs on one host. Between hosts, IDs prove nothing: each build has its own. */
 export function versionsOf(images: readonly Image[]): Versions {
-  const references = images.map(referenceOf);
+  const references = images.map((image): Described => ({ ...image, ...referenceOf(image) }));
   const prefixOf = prefixFor(references);
   const nameOf = ({ repository, tag }: Reference): string => prefixOf(repository) + tag;
-  const releases = new Map([...groupBy(references, nameOf)].map(([name, same]) => [name, releasesOf(same)]));
-  const labelOf = (reference: Reference): string => {
+  const names = new Map([...groupBy(references, nameOf)].map(([name, same]) => [name, versionsOfName(same)]));
+  const labelOf = (reference: Described): string => {
     const name = nameOf(reference);
-    const rivals = releases.get(name) ?? [];
-    const [digest] = rivals.find((release) => release.includes(reference.digests[0] ?? '')) ?? [];
-    return rivals.length > 1 && digest !== undefined ? `${name}@${shortened(digest)}` : name;
+    const mark = names.get(name)?.markOf(reference);
+    return mark === undefined ? name : `${name}@${shortened(mark)}`;
   };
   return {
     labels: references.map(labelOf),
-    count: [...releases.values()].reduce((sum, { length }) => sum + Math.max(1, length), 0),
+    count: [...names.values()].reduce((sum, { count }) => sum + count, 0),
   };
 }

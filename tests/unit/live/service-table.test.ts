@@ -61,6 +61,17 @@ describe('versions', () => {
     expect(versions(...images)).toEqual({ labels, count });
   });
 
+  it.each([
+    [['one a', 'one b', 'two c'], ['latest@aaaaaaa', 'latest@bbbbbbb', 'latest'], 2],
+    [['one a', 'one a', 'two b'], ['latest', 'latest', 'latest'], 1],
+  ])('of builds with the hosts and image IDs %j are %j', (builds, labels, count) => {
+    const images = builds.map((text) => {
+      const [host = '', id = ''] = text.split(' ');
+      return { image: 'web', digests: [], host, imageId: digest(id) };
+    });
+    expect(versionsOf(images)).toEqual({ labels, count });
+  });
+
   it('are equal if the digests of one were not read', () => {
     expect(versionsOf([{ image: 'web', digests: [digest('a')] }, { image: 'web' }]).count).toBe(1);
   });
@@ -75,7 +86,7 @@ function service(name: string, state: WorkloadState = 'passing', image = `${name
     id: container,
     name: container,
     image,
-    imageId: `built-${containers}`,
+    imageId: `id-of-${image}`,
     state: state === 'stopped' || state === 'crashed' ? 'exited' : 'running',
     services: [],
     refused: false,

@@ -10,25 +10,44 @@ import { eachContainer } from '../../probes/container/each-container.js';
 const READ_MS = 5000;
 /** An image gains a digest when it is pushed. */
 const KEPT_MS = 10 * 60_000;
+/** The first version of Docker's API that reports an image's `Identity`. */
+const IDENTITY_API = '1.53';
 
 export interface InspectedImage {
   readonly RepoDigests?: readonly string[] | null;
   readonly Config?: { readonly Labels?: Readonly<Record<string, string>> | null } | null;
   /** Only in containerd's image store. */
-  readonly Descriptor?: unknown;
+  readonly Descriptor?: { readonly digest?: string } | undefined;
   /** Only there, in recent releases of Docker 29 (https://github.com/moby/moby/pull/51737). */
   readonly Identity?: { readonly Build?: readonly unknown[]; readonly Pull?: readonly unknown[] };
 }
 
-/** Returns none for an image that was built on its host, although containerd's store gives it one (https://github.com/moby/moby/issues/48747). */
-export function registryDigests({ RepoDigests, Config, Descriptor, Identity }: InspectedImage): string[] {
+/**
+ * Returns none for an image that was built on its host, although containerd's store gives it one (https://github.com/moby/moby/issues/48747).
+ * @param reportsIdentity the engine would say so if it had pulled the image
+ */
+export function registryDigests(image: InspectedImage, reportsIdentity = false): string[] {
+  const { RepoDigests, Config, Descriptor, Identity } = image;
   const references = RepoDigests ?? [];
-  const namesRepository = references.some((reference) => reference.includes('/'));
-  const isComposeBuild = Config?.Labels?.['com.docker.compose.project'] !== undefined && !namesRepository;
   const wasPulled = (Identity?.Pull ?? []).length > 0;
-  const wasBuilt = (Identity?.Build ?? []).length > 0 || isComposeBuild;
+  // containerd's store takes the references from an image when a pull moves its tag.
+  if (wasPulled && references.length === 0 && Descriptor?.digest !== undefined) return [Descriptor.digest];
+  const namesRepository = references.some((reference) => reference.includes('/'));
+  const isComposeBuild = Config?.Labels?.['com.docker.compose.project'] !== undefined;
+  // Only BuildKit records its builds.
+  const seemsBuilt = !namesRepository && (isComposeBuild || reportsIdentity);
+  const wasBuilt = (Identity?.Build ?? []).length > 0 || seemsBuilt;
   if (Descriptor !== undefined && wasBuilt && !wasPulled) return [];
   return [...new Set(references.flatMap((reference) => reference.split('@')[1] ?? []))].sort();
+}
+
+/** @throws Docker's errors */
+async function readDigests(docker: Docker, id: string): Promise<string[]> {
+  const image: InspectedImage = await docker.getImage(id).inspect();
+  const mayLackIdentity = image.Descriptor !== undefined && image.Identity === undefined;
+  if (!mayLackIdentity) return registryDigests(image);
+  const { ApiVersion } = await docker.version();
+  return registryDigests(image, ApiVersion.localeCompare(IDENTITY_API, 'en', { numeric: true }) >= 0);
 }
 
 /** By image ID, for as long as a container uses the image. */
@@ -50,11 +69,8 @@ export async function withDigests(
   await inTime(
     READ_MS,
     eachContainer(unread, async (id) => {
-      const image = await docker
-        .getImage(id)
-        .inspect()
-        .catch(() => undefined);
-      if (image !== undefined) known.set(id, { at: now, digests: registryDigests(image) });
+      const digests = await readDigests(docker, id).catch(() => undefined);
+      if (digests !== undefined) known.set(id, { at: now, digests });
     }),
   );
   return containers.map((container) => ({

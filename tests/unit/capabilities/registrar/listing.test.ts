@@ -156,7 +156,18 @@ it.each<[string, Parameters<typeof registryDigests>[0], string[]]>([
     { ...COMPOSE_BUILD, RepoDigests: ['example.com/web@sha256:a'] },
     ['sha256:a'],
   ],
+  [
+    'pulled, and lost its tag in containerd’s store',
+    { Descriptor: { digest: 'sha256:a' }, Identity: { Pull: [{}] }, RepoDigests: [] },
+    ['sha256:a'],
+  ],
+  ['built, and lost its tag there', { Descriptor: { digest: 'sha256:a' }, Identity: { Build: [{}] } }, []],
   ['marked as built', { Descriptor: {}, Identity: { Build: [{}] }, RepoDigests: ['me/web@sha256:a'] }, []],
 ])('finds the registry digests of an image that was %s', (_, image, digests) => {
   expect(registryDigests(image)).toEqual(digests);
+});
+
+it('takes an image without an identity for a build only on an engine that reports identities', () => {
+  const image = { Descriptor: { digest: 'sha256:a' }, RepoDigests: ['web@sha256:a'] };
+  expect([registryDigests(image, true), registryDigests(image, false)]).toEqual([[], ['sha256:a']]);
 });

@@ -60,9 +60,11 @@ function distinct(replicas: readonly Replica[]): Replica[] {
 
 /** A stopped container is often what a release has left behind, so it is not compared. */
 function withVersions(replicas: readonly Replica[]): { replicas: Replica[]; versionCount: number } {
-  const compared = replicas.flatMap((replica) => (isStopped(replica) ? [] : (replica.listed ?? [])));
-  const { labels, count } = versionsOf(compared);
-  const labelOf = new Map(compared.map((container, index) => [container, labels[index]]));
+  const compared = replicas.filter((replica) => !isStopped(replica) && replica.listed !== undefined);
+  const { labels, count } = versionsOf(
+    compared.flatMap(({ listed, place }) => (listed ? { ...listed, host: place.host } : [])),
+  );
+  const labelOf = new Map(compared.map(({ listed }, index) => [listed, labels[index]]));
   return {
     replicas: replicas.map((replica) => ({
       ...replica,
