@@ -119,7 +119,8 @@ it('lists each container with its service, or the reason it has none', async ({
 });
 
 it('marks two versions in the table, which works by keyboard', async ({ page, main, overview }) => {
-  const compose = '-l com.docker.compose.project=shop -l com.docker.compose.service=jobs';
+  const compose =
+    '-l com.docker.compose.project=shop -l com.docker.compose.service=jobs -l com.docker.compose.oneoff=False';
   const replica = (tag: number): string =>
     `docker tag ${CONSUL} jobs:${tag}; ${RUN} --name jobs${tag} ${compose} jobs:${tag} 600`;
   await onHost(`${replica(1)}; ${replica(2)}; docker exec jobs2 sh -c 'echo second >/proc/1/fd/1'`);

@@ -226,7 +226,8 @@ it('reports a worker as crashed only with proof, and leaves the status alone', a
   onTestFinished(async () => void (await on('docker02', 'docker rm -f $(docker ps -aq -f label=worker)')));
   const worker = (name: string, script: string, options = ''): string =>
     `docker run -d --name ${name} -l worker --net none ${options} --entrypoint sh ${CONSUL} -c '${script}'`;
-  const compose = '-l com.docker.compose.project=jobs -l com.docker.compose.service=mail';
+  const compose =
+    '-l com.docker.compose.project=jobs -l com.docker.compose.service=mail -l com.docker.compose.oneoff=False';
   await on(
     'docker02',
     [

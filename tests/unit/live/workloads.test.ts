@@ -13,6 +13,7 @@ import { statusOf } from '../../../src/shared/live/status.js';
 import type { HostSurvey } from '../../../src/shared/live/survey.js';
 import { complete } from '../../../src/shared/reading.js';
 import { english, msg } from '../../../src/shared/text/index.js';
+import type { Mute } from '../../../src/shared/values/mutes.js';
 import { healthy, hostSurvey, liveStateOf, withReadings, withSurvey } from './fixture.js';
 
 const PLACE = { datacenter: 'dc1', node: 'node1' };
@@ -26,28 +27,32 @@ const INSTANCE = {
 };
 const CHECK = { ...INSTANCE, name: 'http', status: 'passing', output: 'ok', serviceId: INSTANCE.id } as const;
 
-function live(found: Partial<HostSurvey>, isRegistered = false): LiveState {
+function live(found: Partial<HostSurvey>, isRegistered = false, mutes: Mute[] = []): LiveState {
   const seen = withReadings(healthy(), {
     instances: complete(isRegistered ? [INSTANCE] : []),
     checks: complete([{ ...CHECK, ...(!isRegistered && { id: 'serfHealth', service: '', serviceId: '' }) }]),
   });
-  return liveStateOf(withSurvey(seen, { hosts: [hostSurvey('node1', found)] }));
+  return liveStateOf(withSurvey({ ...seen, mutes }, { hosts: [hostSurvey('node1', found)] }));
 }
 
 const CRASH = { id: 'a', name: 'shop-mailer-1', exitCode: 1 };
-const mailerCrashed = (endedAt: number): LiveState =>
-  live({
-    failedContainers: complete([
-      {
-        ...CRASH,
-        endedAt,
-        kind: 'crash',
-        message: msg`crashed`,
-        services: ['mailer'],
-        instances: [INSTANCE.id],
-      },
-    ]),
-  });
+const mailerCrashed = (endedAt: number, mutes: Mute[] = []): LiveState =>
+  live(
+    {
+      failedContainers: complete([
+        {
+          ...CRASH,
+          endedAt,
+          kind: 'crash',
+          message: msg`crashed`,
+          services: ['mailer'],
+          instances: [INSTANCE.id],
+        },
+      ]),
+    },
+    false,
+    mutes,
+  );
 const QUIET = live({});
 const PASSES = live({}, true);
 const CRASHED = mailerCrashed(1000);
@@ -129,9 +134,45 @@ describe('the newer reading wins', () => {
   });
 });
 
-it('knows a crashed worker without a listing, and leaves it out of the status', () => {
+it('knows a crashed worker without a listing, and gives the status only a note', () => {
   expect([shown(WORKER_CRASHED), crashCount(WORKER_CRASHED, [])]).toEqual([['shop-mailer Crashed'], 1]);
-  expect(statusOf(WORKER_CRASHED)).toEqual(statusOf(QUIET));
+  expect(statusOf(WORKER_CRASHED)).toMatchObject({ ...statusOf(QUIET), notes: [{ code: 'worker-failed' }] });
+});
+
+const WORKER = { ...PLACE, ...CRASH, group: 'shop-mailer' };
+const UNHEALTHY = { crashedWorkers: [{ ...WORKER, running: 'unhealthy' as const }] };
+const RECENT = { recentCrash: { endedAt: 1000, exitCode: 1, restarts: 2 } };
+const MUTES_WORKER = [{ code: 'worker-failed', service: 'shop-mailer' }];
+
+it.each<[string, LiveState, ListedContainer | undefined, string, number]>([
+  ['an unhealthy worker', QUIET, container({ unhealthy: true }), 'shop-mailer Unhealthy', 1],
+  ['one that is not listed', live(UNHEALTHY), undefined, 'shop-mailer Unhealthy', 1],
+  [
+    'a muted one',
+    live(UNHEALTHY, false, MUTES_WORKER),
+    container({ unhealthy: true }),
+    'shop-mailer Muted',
+    0,
+  ],
+  ['a restarted worker', QUIET, container(RECENT), 'shop-mailer Restarted', 0],
+  ['a restarted service', PASSES, { ...SERVING, ...RECENT }, 'mailer Restarted', 0],
+  [
+    'a muted crash of a worker',
+    live({ crashedWorkers: [WORKER] }, false, MUTES_WORKER),
+    undefined,
+    'shop-mailer Muted',
+    0,
+  ],
+  [
+    'a muted crash of a service',
+    mailerCrashed(1000, [{ service: 'mailer', state: 'down' }]),
+    DEAD,
+    'mailer Muted, listed',
+    0,
+  ],
+])('shows and counts %s', (_, now, listed, state, count) => {
+  const listings = listed ? [listingOf([listed], now)] : [];
+  expect([shown(now, listings[0]), crashCount(now, listings)]).toEqual([[state], count]);
 });
 
 it.each<[ListedContainer, string]>([

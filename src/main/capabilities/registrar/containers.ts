@@ -42,13 +42,14 @@ import { inTime, stopIfAborted } from '../../lib/wait.js';
 import { eachContainer } from '../../probes/container/each-container.js';
 import { readHostDns, unreadResolving } from '../dns/host-dns.js';
 import { resolvingOf } from '../dns/resolving.js';
-import { composeNames, crashOf, isWorker } from './crashes.js';
+import { composeNames, crashOf, isWorker, staysDown } from './crashes.js';
 import { lastStatus, registrarHealth } from './health.js';
 import { withDigests } from './image-digests.js';
 import { readInterfaces } from './interfaces.js';
 import { type AgentView, listed, type Mapped, staleInstances } from './listing.js';
 import { type ExposedHost, exposureOf, HOSTS_AT_ONCE, withReach } from './reach.js';
 import type { RecentMembers } from './recent-members.js';
+import { runningFaults } from './running-faults.js';
 
 const QUICK_READ_MS = 20_000;
 
@@ -155,6 +156,7 @@ export async function mappedContainers(
         defines: container && definedBy(mapping, container, options),
       }),
       ...(run && isWorker(mapping, run, agent) && { worker: true as const }),
+      ...(run && staysDown(mapping, run, agent) && { noRestartPolicy: true as const }),
       ...(isOwn ? { own: true } : {}),
     };
   });
@@ -232,6 +234,7 @@ async function onHost(
     .map((one) => ({
       ...one,
       ...defined({ crash: health && one.run && crashOf(one, one.run, status, node.container) }),
+      ...(health && one.run && runningFaults(one, one.run, status, node.container)),
     }))
     .map((one) => listed(one, agent, health === undefined ? 'off' : health.status))
     .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));

@@ -23,6 +23,7 @@ import { defined } from '../../../shared/values/defined.js';
 import { addressOf, isLoopback } from '../../../shared/values/index.js';
 import type { NodeInstance } from '../../consul/instances.js';
 import { crashText } from './crashes.js';
+import { runningFaultText } from './running-faults.js';
 
 /** A node's instances at its agent and in the catalog. */
 export interface AgentView {
@@ -47,6 +48,9 @@ export type Mapped = ContainerMapping &
     | 'exitCode'
     | 'defines'
     | 'worker'
+    | 'recentCrash'
+    | 'unhealthy'
+    | 'noRestartPolicy'
   > & {
     readonly ignoredVariables?: readonly string[];
   };
@@ -68,6 +72,15 @@ function healthOf(
   };
 }
 
+/** Returns how a container has failed, and what to do; undefined if it has not. */
+function failureText(mapped: Mapped): Message | undefined {
+  const { name, state, crash, unhealthy } = mapped;
+  const fault = crash === undefined ? runningFaultText(name, mapped) : crashText(name, crash);
+  const notStarted = crash?.cause === 'start-failed';
+  const restarting = state === 'running' || state === 'restarting';
+  return fault && msg`${fault}. ${failureAdvice(name, { notStarted, restarting, unhealthy })}`;
+}
+
 /**
  * Returns a container as it is listed.
  * @param agent undefined if it does not answer
@@ -79,7 +92,9 @@ export function listed(
   registrar: RegistrarStatus | 'off' | undefined,
 ): ListedContainer {
   const { id, name, image, state, remarks = [], own, project, crash, ignoredVariables = [] } = mapped;
-  const { composeService, imageId, exitCode, defines, worker } = mapped;
+  const { composeService, imageId, exitCode, defines, worker, recentCrash, unhealthy, noRestartPolicy } =
+    mapped;
+  const failure = failureText(mapped);
   const reasons = [
     ...mapped.reasons,
     ...(typeof registrar === 'object' ? (registrar.containers[id] ?? []) : []),
@@ -96,13 +111,9 @@ export function listed(
     }),
   );
   const sentences = [
-    ...(crash === undefined
-      ? []
-      : [
-          msg`${crashText(name, crash)}. ${failureAdvice(name, { notStarted: crash.cause === 'start-failed', restarting: state === 'running' || state === 'restarting' })}`,
-        ]),
+    ...(failure === undefined ? [] : [failure]),
     ...reasons
-      .filter(({ code }) => crash === undefined || (code !== 'not-running' && code !== 'not-labelled'))
+      .filter(({ code }) => failure === undefined || (code !== 'not-running' && code !== 'not-labelled'))
       .map((reason) =>
         own && reason.code === 'not-labelled' ? msg`Raftyard manages it.` : reasonMessage(reason),
       ),
@@ -127,7 +138,7 @@ export function listed(
     ...defined({ imageId, project, composeService }),
     state,
     services,
-    ...defined({ exitCode, defines, worker }),
+    ...defined({ exitCode, defines, worker, recentCrash, unhealthy, noRestartPolicy }),
     ...(first === undefined ? {} : { reason: others.reduce((all, one) => msg`${all} ${one}`, first) }),
     refused: reasons.some((reason) => reasonSeverity(reason) === 'error'),
     ...(remarks.length === 0 ? {} : { remarks }),

@@ -15,9 +15,11 @@ import type { Tone } from '../parts.js';
 const MARKS: Readonly<Record<WorkloadState, readonly [Tone, LucideIcon]>> = {
   crashed: ['bad', CircleX],
   exited: ['bad', CircleX],
+  unhealthy: ['bad', CircleX],
   critical: ['bad', CircleX],
   gone: ['bad', CircleX],
   unregistered: ['warn', TriangleAlert],
+  restarted: ['warn', TriangleAlert],
   warning: ['warn', TriangleAlert],
   unknown: ['muted', CircleHelp],
   muted: ['muted', CircleDashed],

@@ -86,10 +86,10 @@ describe('crashed containers', () => {
     instances: ['web'],
   };
   const replica = { service: 'web', id: 'web', node: 'node2', address: '192.0.2.2', port: 80, tags: [] };
-  const withWeb = (instances: readonly (typeof replica)[]) =>
+  const withWeb = (instances: readonly (typeof replica)[], crashedWorkers: (typeof worker)[] = []) =>
     liveStateOf(
       withSurvey(withReadings(healthy(), { instances: complete(instances) }), {
-        hosts: [hostSurvey('node1', { failedContainers: complete([web]) })],
+        hosts: [hostSurvey('node1', { failedContainers: complete([web]), crashedWorkers })],
       }),
     );
   const textOf = (liveState: LiveState): string =>
@@ -97,9 +97,7 @@ describe('crashed containers', () => {
 
   it('are counted, also as workers, and as replicas of a service that answers', () => {
     expect(textOf(withWeb([replica]))).toBe('1 container failed · Consul is healthy');
-    expect(textOf({ ...withWeb([replica]), crashedWorkers: [worker] })).toBe(
-      '2 containers failed · Consul is healthy',
-    );
+    expect(textOf(withWeb([replica], [worker]))).toBe('2 containers failed · Consul is healthy');
   });
 
   it('follow the services that are down, which also precede a fault of the cluster', () => {

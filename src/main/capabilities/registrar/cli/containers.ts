@@ -6,6 +6,7 @@ import type {
 } from '../../../../shared/capabilities/registrar/live/containers.js';
 import { failuresFirst } from '../../../../shared/capabilities/registrar/live/order.js';
 import { gatewayNotes, portLines, portNotes } from '../../../../shared/capabilities/registrar/live/ports.js';
+import { remarksOf } from '../../../../shared/capabilities/registrar/live/remarks.js';
 import { stateText } from '../../../../shared/capabilities/registrar/live/state-text.js';
 import { isFailure, workloadsIn, worstOf } from '../../../../shared/capabilities/registrar/live/workloads.js';
 import { RaftyardError } from '../../../../shared/errors.js';
@@ -31,7 +32,7 @@ export interface ContainersOptions extends VaultOptions {
 
 /** Returns the cells of a container: a row for each service, each other port, the reason, and each remark. */
 function rowsOf(container: ListedContainer, { say }: Style): (readonly string[])[] {
-  const { name, image, services, reason, remarks = [] } = say(container);
+  const { name, image, services, reason } = say(container);
   const workloads = workloadsIn(container);
   const outcomes = [
     ...services.map((service) => {
@@ -42,7 +43,7 @@ function rowsOf(container: ListedContainer, { say }: Style): (readonly string[])
     ...portLines(container).map((one) => say(msg`port ${one.name}: ${reachText(one.reach, one.admitted)}`)),
     ...portNotes(container).map((note) => say(note)),
     ...(reason === undefined ? [] : [reason]),
-    ...remarks.map((remark) => `${say(msg`remark:`)} ${remark}`),
+    ...remarksOf(container).map((remark) => `${say(msg`remark:`)} ${say(remark)}`),
   ];
   const [first = '', ...others] = outcomes;
   const state = say(stateText(worstOf(workloads)));
@@ -50,12 +51,12 @@ function rowsOf(container: ListedContainer, { say }: Style): (readonly string[])
 }
 
 function painted(line: string, container: ListedContainer, style: Style): string {
-  const { refused, remarks, services, ports } = container;
+  const { refused, remarks, recentCrash, services, ports } = container;
   // Without a registrar, no service is registered.
   const hasFailed =
     refused || workloadsIn(container).some(({ state }) => isFailure(state) && state !== 'unregistered');
   if (hasFailed) return style('red', line);
-  if (remarks !== undefined) return style('yellow', line);
+  if (remarks !== undefined || recentCrash !== undefined) return style('yellow', line);
   const isUnreachable = services.length === 0 && ports?.length === 0;
   return isUnreachable ? style('dim', line) : line;
 }

@@ -38,6 +38,15 @@ export interface ContainerCrash {
   readonly error?: string;
 }
 
+/** A crash within the last hour, after which the container was started again. */
+export interface RecentCrash {
+  /** Milliseconds since 1970, by its host's clock. */
+  readonly endedAt: number;
+  readonly exitCode: number;
+  /** How often Docker has restarted it since it was last started by hand. */
+  readonly restarts: number;
+}
+
 /** Whether a container can resolve the names of services, judged by its DNS settings and the state of its host's resolver. */
 export interface Resolving {
   readonly state: 'yes' | 'no' | 'unknown';
@@ -64,7 +73,7 @@ export interface ListedContainer {
   readonly services: readonly ContainerService[];
   /** The instances that its labels define; only while it does not run, and so has no `services`. */
   readonly defines?: readonly Pick<ContainerService, 'id' | 'name'>[];
-  /** Present if it has no label, and is neither a one-off container, a Swarm task nor one of Raftyard's. */
+  /** Present if it has no label, and is neither a one-off or interactive container, a Swarm task nor one of Raftyard's. */
   readonly worker?: true;
   /** Its published ports, or those on which it listens on the host's network, in ascending order; also those of its services. */
   readonly ports?: readonly ListedPort[];
@@ -76,6 +85,12 @@ export interface ListedContainer {
   readonly refused: boolean;
   /** Present if it has ended with an error, keeps restarting, or could not be started. For a worker, the cause is never `unknown`. */
   readonly crash?: ContainerCrash;
+  /** Present if it runs, and has no `crash`. */
+  readonly recentCrash?: RecentCrash;
+  /** Present if it is a running worker that fails its HEALTHCHECK. For a service, that is a check in Consul. */
+  readonly unhealthy?: true;
+  /** Present if it runs a labeled or a Compose service, which Docker would not start after a reboot. */
+  readonly noRestartPolicy?: true;
   /** Labels that are unused, or do not work as they seem to; absent if there are none. */
   readonly remarks?: readonly Message[];
   /** Present for an agent or registrar that Raftyard manages. */

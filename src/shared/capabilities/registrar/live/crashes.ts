@@ -23,8 +23,6 @@ export interface ReportedCrash extends NodePlace {
   /** Absent if only a verdict has it. */
   readonly crash?: Crash;
   readonly services: readonly string[];
-  /** The name of a worker's row. */
-  readonly group?: string;
   readonly isProven: boolean;
   readonly isMuted: boolean;
 }
@@ -36,11 +34,13 @@ export interface SeenContainers extends HostContainers {
 }
 
 /** Returns the crashes by {@link placeOf}. A container has an entry for each problem and verdict that names it. */
-export const reportedCrashes = oncePer(({ problems, verdicts = [], crashedWorkers = [] }: LiveState) => {
-  const ofProblems = problems.flatMap(({ datacenter, node = '', container }): ReportedCrash | [] => {
-    if (container === undefined) return [];
+export const reportedCrashes = oncePer(({ problems, verdicts = [] }: LiveState) => {
+  const ofProblems = problems.flatMap(({ code, datacenter, node = '', container }): ReportedCrash | [] => {
+    if (container === undefined || container.running !== undefined) return [];
     const { services, ...crash } = container;
-    return { datacenter, node, name: crash.name, crash, services, isProven: false, isMuted: false };
+    // A worker is reported only with proof. For a service, its verdict has the proof.
+    const isProven = code === 'worker-failed';
+    return { datacenter, node, name: crash.name, crash, services, isProven, isMuted: crash.muted === true };
   });
   const ofVerdicts = verdicts.flatMap(({ datacenter, service, troubled }) =>
     troubled.flatMap(({ node, standing, container: name, reported }): ReportedCrash | [] =>
@@ -49,19 +49,7 @@ export const reportedCrashes = oncePer(({ problems, verdicts = [], crashedWorker
         : [],
     ),
   );
-  const ofWorkers = crashedWorkers.map(
-    ({ datacenter, node, group, ...crash }): ReportedCrash => ({
-      datacenter,
-      node,
-      name: crash.name,
-      crash,
-      services: [],
-      group,
-      isProven: true,
-      isMuted: false,
-    }),
-  );
-  return groupBy([...ofProblems, ...ofVerdicts, ...ofWorkers], placeOf);
+  return groupBy([...ofProblems, ...ofVerdicts], placeOf);
 });
 
 /** Returns the value of {@link SeenContainers.knownCrashes} for a read that begins now. */
@@ -76,7 +64,8 @@ export const OVERTAKEN = 'unknown';
 
 /** Returns what remains true of a container that has started or ended since it was listed. */
 function overtaken(container: ListedContainer): ListedContainer {
-  const { crash: _crash, exitCode: _exitCode, reason: _reason, ports: _ports, ...lasting } = container;
+  const { crash: _crash, recentCrash: _recent, unhealthy: _unhealthy, ...unjudged } = container;
+  const { exitCode: _exitCode, reason: _reason, ports: _ports, ...lasting } = unjudged;
   const { services, defines = services.map(({ id, name }) => ({ id, name })) } = container;
   return { ...lasting, state: OVERTAKEN, services: [], defines };
 }

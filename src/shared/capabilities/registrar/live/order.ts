@@ -1,4 +1,5 @@
 /** The order in which containers are listed. Pure. */
+import { oncePer } from '../../../memo.js';
 import type { HostContainers, ListedContainer } from './containers.js';
 import { isFailure, type Workload, workloadsIn } from './workloads.js';
 
@@ -10,14 +11,15 @@ export function rankOf(container: ListedContainer, workloads: readonly Workload[
   if (refused || workloads.some(({ state }) => isFailure(state))) return RANK.failed;
   const isInDoubt =
     services.length > 0 && workloads.some(({ state }) => state !== 'passing' && state !== 'none');
-  if (isInDoubt || remarks !== undefined) return RANK.doubtful;
+  const hasRestarted = workloads.some(({ state }) => state === 'restarted');
+  if (isInDoubt || hasRestarted || remarks !== undefined) return RANK.doubtful;
   if (services.length > 0) return reason === undefined ? RANK.service : RANK.remarkable;
   if (workloads.every(({ state }) => state === 'stopped')) return RANK.stopped;
   const isPublic = own !== true && ports.some(({ reach }) => reach === 'internet');
   return isPublic ? RANK.remarkable : RANK.plain;
 }
 
-const rank = (container: ListedContainer): number => rankOf(container, workloadsIn(container));
+const rank = oncePer((container: ListedContainer): number => rankOf(container, workloadsIn(container)));
 
 function hostRank({ problem, stale, containers }: HostContainers): number {
   if (problem !== undefined) return RANK.failed - 1;

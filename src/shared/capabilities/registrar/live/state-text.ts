@@ -6,9 +6,11 @@ import type { Workload, WorkloadState } from './workloads.js';
 const WORDS: Readonly<Record<WorkloadState, Message>> = {
   crashed: msg`Crashed`,
   exited: msg`Exited`,
+  unhealthy: msg`Unhealthy{#container}`,
   critical: msg`Critical`,
   gone: msg`Gone`,
   unregistered: msg`Not registered`,
+  restarted: msg`Restarted{#container}`,
   warning: msg`Warning`,
   unknown: msg`Unknown`,
   muted: msg`Muted`,

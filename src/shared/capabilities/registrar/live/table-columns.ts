@@ -4,6 +4,7 @@ import { isNewNode } from '../../../live/deployed.js';
 import type { LiveState } from '../../../live/index.js';
 import { type Message, msg, plural } from '../../../text/index.js';
 import type { HostContainers, RegistrarState } from './containers.js';
+import { placeOf } from './crashes.js';
 import { gatewayNotes } from './ports.js';
 import { catalogState, type Workload, workloadsOf } from './workloads.js';
 
@@ -80,14 +81,13 @@ function placesOf(hosts: readonly ReadHost[], liveState: LiveState, lastSeen: La
 }
 
 function foreignPlaces(hosts: readonly ReadHost[], liveState: LiveState): Place[] {
-  const keyOf = ({ datacenter, node }: Pick<Place, 'datacenter' | 'node'>): string => `${datacenter}/${node}`;
-  const own = new Set(hosts.map(keyOf));
+  const own = new Set(hosts.map(placeOf));
   const instances = liveState.services
     .flatMap(({ datacenter, instances }) =>
       instances.map(({ node, address }) => ({ datacenter, node, address })),
     )
-    .filter((instance) => !own.has(keyOf(instance)));
-  return [...groupBy(instances, keyOf).values()]
+    .filter((instance) => !own.has(placeOf(instance)));
+  return [...groupBy(instances, placeOf).values()]
     .map(([place]): Place => {
       const isOutdated = catalogState(liveState, place.datacenter) !== 'current';
       const workloads = workloadsOf({ ...place, liveState, declared: [], isOutdated });

@@ -5,10 +5,15 @@ import type { JudgedInstance } from '../../../live/names/types.js';
 import { instanceHealth, withoutChecks } from '../../../live/service-health.js';
 import { isUnread } from '../../../live/status.js';
 import { oncePer } from '../../../memo.js';
-import type { PortReach } from '../../../probes/reach.js';
-import { type ContainerService, groupName, type ListedContainer } from './containers.js';
 import {
-  type Crash,
+  instancesOf,
+  reachesOf,
+  withRunningFault,
+  workloadsOfCrash,
+  workloadsOfListed,
+} from './container-workloads.js';
+import type { ListedContainer } from './containers.js';
+import {
   OVERTAKEN,
   placeOf,
   type ReportedCrash,
@@ -16,55 +21,9 @@ import {
   reportedCrashes,
   type SeenContainers,
 } from './crashes.js';
+import { isFailure, type Workload, type WorkloadState } from './workload.js';
 
-/** `exited`: it ended with an error, but nothing proves a crash. `gone`: it failed, and then left the catalog. */
-export const FAILURES = ['crashed', 'exited', 'critical', 'gone', 'unregistered'] as const;
-
-/** Worst first. `none`: a service without a check. `running`: a container without a service. */
-export const STATES = [
-  ...FAILURES,
-  'warning',
-  'unknown',
-  'muted',
-  'maintenance',
-  'redeploying',
-  'waiting',
-  'planned',
-  'none',
-  'running',
-  'passing',
-  'stopped',
-] as const;
-export type WorkloadState = (typeof STATES)[number];
-
-export const isFailure = (state: WorkloadState): boolean => STATES.indexOf(state) < FAILURES.length;
-
-type Stated = { readonly state: WorkloadState };
-
-export const byState = (a: Stated, b: Stated): number => STATES.indexOf(a.state) - STATES.indexOf(b.state);
-
-/** Returns the one that stands for several replicas, or for the services of a container. */
-export const worstOf = <Item extends Stated>(all: readonly Item[]): Item | { readonly state: 'unknown' } =>
-  all.toSorted(byState)[0] ?? { state: 'unknown' };
-
-/** An instance of a service, or a container that provides none. */
-export interface Workload {
-  /** Its service, or else its Compose project and service, or else its container. Replicas have the same name. */
-  readonly name: string;
-  readonly isService: boolean;
-  readonly state: WorkloadState;
-  /** Its container's name, if that is known. */
-  readonly container?: string | undefined;
-  /** Its container, if that was read. */
-  readonly listed?: ListedContainer | undefined;
-  /** The ID of its service instance. */
-  readonly instance?: string | undefined;
-  /** The published ports of a container without a service. */
-  readonly ports?: readonly number[];
-  /** One for each port; absent if its container was not read. */
-  readonly reaches?: readonly Partial<PortReach>[] | undefined;
-  readonly crash?: Crash | undefined;
-}
+export * from './workload.js';
 
 export interface Sources {
   /** Without it, a service has the state that its host's agent reports. */
@@ -130,6 +89,12 @@ const redeploysAt = oncePer((problems: LiveState['problems']) =>
     placeOf,
   ),
 );
+const runningFaultsAt = oncePer((problems: LiveState['problems']) =>
+  groupBy(
+    problems.filter(({ container }) => container?.running !== undefined),
+    placeOf,
+  ),
+);
 const uncheckedIn = oncePer(withoutChecks);
 
 /** Returns the state of an instance in the catalog. A verdict does not report one that a mute accepts. */
@@ -141,170 +106,93 @@ function catalogStateOf(instance: LiveServiceInstance, verdict: JudgedInstance |
   return verdict.standing;
 }
 
-/** Returns the state of an instance at its agent: `none` instead of `passing` without a check, and why it is out of DNS on purpose. */
-function agentStateOf({ status, checkCount, maintenance, redeploying }: ContainerService): WorkloadState {
-  if (maintenance) return 'maintenance';
-  if (redeploying) return 'redeploying';
-  return status === 'passing' && checkCount === 0 ? 'none' : status;
-}
-
-/** A port that belongs to no service counts for each service of its container, so that a row is never more private than its container. */
-function reachesOf(container: ListedContainer, service?: string): Partial<PortReach>[] | undefined {
-  const { state, services, ports = [], portsUnknown } = container;
-  if (state === OVERTAKEN) return undefined;
-  const reached = services.filter(({ reach }) => reach !== undefined);
-  return [
-    ...reached.filter(({ id }) => id === service),
-    ...ports.filter(({ port }) => !reached.some((other) => other.port === port)),
-    ...(portsUnknown ? [{ reach: 'unknown' as const }] : []),
-  ];
-}
-
-/** Returns the instances that a container provides, or would provide if it ran. */
-const instancesOf = ({ services, defines }: ListedContainer) => defines ?? services;
-
-const crashOf = ({ id, name, state, crash }: ListedContainer): Crash => ({
-  id,
-  name,
-  ...(crash && { exitCode: crash.exitCode }),
-  ...((state === 'running' || state === 'restarting') && { restarting: true }),
-});
-
-function ofCrash(
-  container: string,
-  reports: readonly ReportedCrash[],
-  listed: ListedContainer | undefined,
-): Workload[] {
-  const crash = reports.find((report) => report.crash)?.crash ?? (listed && crashOf(listed));
-  const hasListedProof = listed?.crash !== undefined && listed.crash.cause !== 'unknown';
-  const isProven = hasListedProof || reports.some((report) => report.isProven);
-  const isMuted = reports.length > 0 && reports.every((report) => report.isMuted);
-  const state = isMuted ? 'muted' : isProven ? 'crashed' : 'exited';
-  // A container that keeps restarting has its ports between its crashes.
-  const reaches = listed && [...listed.services, ...(listed.ports ?? [])].filter(({ reach }) => reach);
-  const common = { state, container, crash, reaches, listed } as const;
-  const instances = listed ? instancesOf(listed) : NONE;
-  const services = new Set([
-    ...reports.flatMap((report) => report.services),
-    ...instances.map(({ name }) => name),
-  ]);
-  if (services.size === 0)
-    return [
-      { ...common, name: listed ? groupName(listed) : (reports[0]?.group ?? container), isService: false },
-    ];
-  return [...services].map((name) => ({
-    ...common,
-    name,
-    isService: true,
-    instance: instances.find((instance) => instance.name === name)?.id,
-  }));
-}
-
-/**
- * Returns what only a container's listing shows.
- * @param known the instances that the live state has; undefined without one
- */
-function ofListed(listed: ListedContainer, known: ReadonlySet<string> | undefined): Workload[] {
-  const { name: container, state, services, defines = [], refused, ports = [] } = listed;
-  const idle = state === OVERTAKEN ? 'unknown' : 'stopped';
-  const ofInstance = ({ id, name }: (typeof defines)[number], state: WorkloadState): Workload => ({
-    name,
-    isService: true,
-    state,
-    container,
-    listed,
-    instance: id,
-    reaches: reachesOf(listed, id),
-  });
-  if (defines.length > 0)
-    return defines
-      .filter(({ id }) => state !== OVERTAKEN || !known?.has(id))
-      .map((instance) => ofInstance(instance, idle));
-  if (services.length > 0)
-    return services
-      .filter(({ id }) => !known?.has(id))
-      .map((service) => {
-        const atAgent = agentStateOf(service);
-        // The catalog is newer, so an instance that it lacks is never healthy.
-        const holds = known === undefined || atAgent === 'unregistered' || atAgent === 'redeploying';
-        return ofInstance(service, holds ? atAgent : 'unknown');
-      });
-  return [
-    {
-      name: groupName(listed),
-      isService: false,
-      state: refused ? 'unregistered' : state === 'running' ? 'running' : idle,
-      container,
-      listed,
-      ports: ports.map(({ port }) => port),
-      reaches: reachesOf(listed),
-    },
-  ];
-}
-
 const NONE: readonly never[] = [];
 
 /** Returns the workloads of a container that was read without a live state. It has at least one. */
 export const workloadsIn = (listed: ListedContainer): Workload[] =>
-  listed.crash === undefined ? ofListed(listed, undefined) : ofCrash(listed.name, NONE, listed);
+  listed.crash === undefined
+    ? workloadsOfListed(listed, undefined).map((workload) => withRunningFault(workload))
+    : workloadsOfCrash(listed.name, NONE, listed);
 
 const isApplication = ({ own, services, crash }: ListedContainer): boolean =>
   own !== true || services.length > 0 || crash !== undefined;
 
-/** Returns the workloads of a node, without Raftyard's own containers. */
-export function workloadsOf(sources: Sources): Workload[] {
-  const { liveState, datacenter, declared, listing, isOutdated = false } = sources;
-  const planned = (state: WorkloadState, known?: ReadonlySet<string>): Workload[] =>
-    declared
-      .filter(({ id = '', name }) => name && !known?.has(id))
-      .map(({ name = '' }) => ({ name, isService: true, state }));
-  if (liveState === null)
-    return [
-      ...(listing?.containers ?? NONE).filter(isApplication).flatMap(workloadsIn),
-      ...planned('unknown'),
-    ];
+/** What the live state and the listing say about one node, without what the newer of them has overtaken. */
+interface NodeView {
+  readonly registered: readonly Registered[];
+  readonly troubled: readonly Troubled[];
+  /** The crashes in the live state, by container name. */
+  readonly reports: ReadonlyMap<string, readonly ReportedCrash[]>;
+  readonly containers: readonly ListedContainer[];
+  /** The containers that have crashed by either reading. */
+  readonly crashedNames: ReadonlySet<string>;
+  /** The other containers of applications. */
+  readonly intact: readonly ListedContainer[];
+  /** Those, by the IDs of their instances. */
+  readonly owners: ReadonlyMap<string, ListedContainer>;
+  /** The problems of containers that run. */
+  readonly runningFaults: readonly LiveProblem[];
+  readonly redeploys: readonly LiveProblem[];
+  readonly isOutdated: boolean;
+  readonly hasChecks: boolean;
+}
 
+function viewOf(liveState: LiveState, sources: Sources): NodeView {
+  const { datacenter, listing, isOutdated = false } = sources;
   const place = placeOf(sources);
   const registered: readonly Registered[] = registeredAt(liveState.services).get(place) ?? NONE;
-  const troubled: readonly Troubled[] = troubledAt(liveState).get(place) ?? NONE;
-  const registeredIds = new Set(registered.map(({ instance }) => instance.id));
   const { reported, containers } = reconciled(
     reportedCrashes(liveState).get(place) ?? NONE,
     listing,
-    registeredIds,
+    new Set(registered.map(({ instance }) => instance.id)),
   );
-
   const reports = groupBy(reported, ({ name }) => name);
-  const byName = new Map(containers.map((container) => [container.name, container]));
   const crashedNames = new Set([
     ...reports.keys(),
     ...containers.flatMap(({ name, crash }) => (crash ? name : [])),
   ]);
-  const crashed = [...crashedNames].flatMap((name) =>
-    ofCrash(name, reports.get(name) ?? NONE, byName.get(name)),
-  );
-  const others = containers.filter(
+  const intact = containers.filter(
     (container) => isApplication(container) && !crashedNames.has(container.name),
   );
-
-  const owners = new Map(
-    others.flatMap((container) =>
-      (container.state === OVERTAKEN ? instancesOf(container) : container.services).map(
-        ({ id }) => [id, container] as const,
-      ),
+  const owned = (container: ListedContainer) =>
+    container.state === OVERTAKEN ? instancesOf(container) : container.services;
+  return {
+    registered,
+    troubled: troubledAt(liveState).get(place) ?? NONE,
+    reports,
+    containers,
+    crashedNames,
+    intact,
+    owners: new Map(
+      intact.flatMap((container) => owned(container).map(({ id }) => [id, container] as const)),
     ),
+    runningFaults: runningFaultsAt(liveState.problems).get(place) ?? NONE,
+    redeploys: isOutdated ? NONE : (redeploysAt(liveState.problems).get(place) ?? NONE),
+    isOutdated,
+    hasChecks: !uncheckedIn(liveState).has(datacenter),
+  };
+}
+
+function crashedContainers({ crashedNames, reports, containers }: NodeView): Workload[] {
+  const byName = new Map(containers.map((container) => [container.name, container]));
+  return [...crashedNames].flatMap((name) =>
+    workloadsOfCrash(name, reports.get(name) ?? NONE, byName.get(name)),
   );
+}
+
+/** Returns the instances in the catalog, except those that a crashed container already stands for. */
+function catalogInstances(view: NodeView, crashed: readonly Workload[]): Workload[] {
+  const { registered, troubled, crashedNames, owners, isOutdated, hasChecks } = view;
   const verdicts = new Map(troubled.map((instance) => [instance.id, instance]));
   // The catalog has a container that keeps restarting between its crashes.
   const belongsToCrash = (id: string): boolean =>
     crashedNames.has(verdicts.get(id)?.container ?? '') ||
     (!owners.has(id) && crashed.some(({ instance, crash }) => instance === id && crash?.restarting));
-  const isUnchecked = uncheckedIn(liveState).has(datacenter);
-  const inCatalog = registered
+  return registered
     .filter(({ instance }) => !belongsToCrash(instance.id))
     .map(({ service, instance }): Workload => {
       const owner = owners.get(instance.id);
-      const state = isUnchecked ? 'unknown' : catalogStateOf(instance, verdicts.get(instance.id));
+      const state = hasChecks ? catalogStateOf(instance, verdicts.get(instance.id)) : 'unknown';
       return {
         name: service,
         isService: true,
@@ -316,47 +204,102 @@ export function workloadsOf(sources: Sources): Workload[] {
         reaches: owner && reachesOf(owner, instance.id),
       };
     });
-
-  const reaped = troubled.filter(({ standing, reported }) => standing === 'reaped' && reported !== undefined);
-  const gone = reaped.map(({ service, id }): Workload => {
-    const owner = owners.get(id);
-    return {
-      name: service,
-      isService: true,
-      state: 'gone',
-      container: owner?.name,
-      listed: owner,
-      instance: id,
-    };
-  });
-  // The catalog has a redeploy's claim before it loses the instances, whereas the listing learns of it seconds later.
-  const claims = isOutdated ? NONE : (redeploysAt(liveState.problems).get(place) ?? NONE);
-  const duringRedeploy = (workload: Workload): Workload => {
-    const isMissing =
-      workload.isService && (workload.state === 'unknown' || workload.state === 'unregistered');
-    const isClaimed = claims.some(({ service }) => service?.toLowerCase() === workload.name.toLowerCase());
-    return isMissing && isClaimed ? { ...workload, state: 'redeploying' } : workload;
-  };
-  const known = new Set([...registeredIds, ...reaped.map(({ id }) => id)]);
-  return [
-    ...crashed,
-    ...inCatalog,
-    ...gone,
-    ...others.flatMap((container) => ofListed(container, known)).map(duringRedeploy),
-    ...planned(isOutdated ? 'unknown' : 'planned', known),
-  ];
 }
 
-/** Returns the number of a cluster's containers that have crashed. It needs no listing, but agrees with those that are given. */
+/** Returns the instances that failed until Consul removed them. */
+const vanishedInstances = ({ troubled, owners }: NodeView): Workload[] =>
+  troubled
+    .filter(({ standing, reported }) => standing === 'reaped' && reported !== undefined)
+    .map(({ service, id }) => {
+      const owner = owners.get(id);
+      return {
+        name: service,
+        isService: true,
+        state: 'gone',
+        container: owner?.name,
+        listed: owner,
+        instance: id,
+      };
+    });
+
+/** Returns workers, stopped containers, and the instances that the catalog lacks. */
+function containersOutsideCatalog({ intact, redeploys }: NodeView, known: ReadonlySet<string>): Workload[] {
+  // The catalog has a redeploy's claim before it loses the instances, whereas the listing learns of it seconds later.
+  const isRedeploying = ({ name, isService, state }: Workload): boolean =>
+    isService &&
+    (state === 'unknown' || state === 'unregistered') &&
+    redeploys.some(({ service }) => service?.toLowerCase() === name.toLowerCase());
+  return intact
+    .flatMap((container) => workloadsOfListed(container, known))
+    .map((workload) => (isRedeploying(workload) ? { ...workload, state: 'redeploying' } : workload));
+}
+
+/** Returns the workers that run with a fault, as the live state has them. */
+const unlistedWorkers = ({ runningFaults }: NodeView): Workload[] =>
+  runningFaults.flatMap(({ container }): Workload | [] => {
+    if (container?.group === undefined || container.running === undefined) return [];
+    const state = container.muted ? 'muted' : container.running;
+    return { name: container.group, isService: false, state, container: container.name };
+  });
+
+const plannedServices = (
+  { declared }: Sources,
+  state: WorkloadState,
+  known?: ReadonlySet<string>,
+): Workload[] =>
+  declared
+    .filter(({ id = '', name }) => name && !known?.has(id))
+    .map(({ name = '' }) => ({ name, isService: true, state }));
+
+/**
+ * Returns the workloads of a node, without Raftyard's own containers. Each comes from the first step that knows it:
+ *
+ *   the catalog has   the host has                    step                       workload
+ *   nothing           api-1, exited with code 1       crashedContainers          api: crashed
+ *   web, passing      web-1, running                  catalogInstances           web: passing
+ *   db, passing       db-1, crashed 10 minutes ago    catalogInstances           db: restarted
+ *   cache, reaped     nothing                         vanishedInstances          cache: gone
+ *   nothing           mail-1, no label, unhealthy     containersOutsideCatalog   mail: unhealthy
+ *   nothing           nothing; the document has ldap  plannedServices            ldap: planned
+ */
+export function workloadsOf(sources: Sources): Workload[] {
+  const { liveState, listing } = sources;
+  if (liveState === null) {
+    const listed = (listing?.containers ?? NONE).filter(isApplication).flatMap(workloadsIn);
+    return [...listed, ...plannedServices(sources, 'unknown')];
+  }
+  const view = viewOf(liveState, sources);
+  const crashed = crashedContainers(view);
+  const vanished = vanishedInstances(view);
+  const known = new Set([
+    ...view.registered.map(({ instance }) => instance.id),
+    ...vanished.flatMap(({ instance }) => instance ?? []),
+  ]);
+  const isMuted = (workload: Workload): boolean =>
+    view.runningFaults.some(({ container }) => container?.muted && container.name === workload.container);
+  return [
+    ...crashed,
+    ...catalogInstances(view, crashed),
+    ...vanished,
+    ...(listing === undefined ? unlistedWorkers(view) : containersOutsideCatalog(view, known)),
+    ...plannedServices(sources, view.isOutdated ? 'unknown' : 'planned', known),
+  ].map((workload) => withRunningFault(workload, isMuted(workload)));
+}
+
+/** Returns the number of a cluster's containers that have crashed or are unhealthy. It needs no listing, but agrees with those that are given. */
 export function crashCount(liveState: LiveState, listings: readonly SeenContainers[]): number {
   const listed = new Map(listings.map((listing) => [placeOf(listing), listing]));
-  const reported = [...reportedCrashes(liveState).values()].map(([first]) => first);
-  const withCrash = listings.filter(({ containers }) => containers.some(({ crash }) => crash));
-  const places = new Map([...reported, ...withCrash].map((place) => [placeOf(place), place]));
-  const crashed = [...places].flatMap(([place, { datacenter, node = '' }]) =>
+  const suspects = [
+    ...[...reportedCrashes(liveState).values(), ...runningFaultsAt(liveState.problems).values()].map(
+      ([first]) => first,
+    ),
+    ...listings.filter(({ containers }) => containers.some(({ crash, unhealthy }) => crash ?? unhealthy)),
+  ];
+  const places = new Map(suspects.map((place) => [placeOf(place), place]));
+  const failed = [...places].flatMap(([place, { datacenter, node = '' }]) =>
     workloadsOf({ liveState, datacenter, node, declared: NONE, listing: listed.get(place) })
-      .filter(({ state }) => state === 'crashed' || state === 'exited')
+      .filter(({ state }) => state === 'crashed' || state === 'exited' || state === 'unhealthy')
       .map(({ container }) => `${place}/${container}`),
   );
-  return new Set(crashed).size;
+  return new Set(failed).size;
 }

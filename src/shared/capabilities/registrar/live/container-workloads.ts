@@ -1,0 +1,123 @@
+/** Turns one container into workloads. Pure. */
+import type { PortReach } from '../../../probes/reach.js';
+import { type ContainerService, groupName, type ListedContainer } from './containers.js';
+import { type Crash, OVERTAKEN, type ReportedCrash } from './crashes.js';
+import type { Workload, WorkloadState } from './workload.js';
+
+/** Returns the state of an instance at its agent: `none` instead of `passing` without a check, and why it is out of DNS on purpose. */
+function agentStateOf({ status, checkCount, maintenance, redeploying }: ContainerService): WorkloadState {
+  if (maintenance) return 'maintenance';
+  if (redeploying) return 'redeploying';
+  return status === 'passing' && checkCount === 0 ? 'none' : status;
+}
+
+/** A port that belongs to no service counts for each service of its container, so that a row is never more private than its container. */
+export function reachesOf(container: ListedContainer, service?: string): Partial<PortReach>[] | undefined {
+  const { state, services, ports = [], portsUnknown } = container;
+  if (state === OVERTAKEN) return undefined;
+  const reached = services.filter(({ reach }) => reach !== undefined);
+  return [
+    ...reached.filter(({ id }) => id === service),
+    ...ports.filter(({ port }) => !reached.some((other) => other.port === port)),
+    ...(portsUnknown ? [{ reach: 'unknown' as const }] : []),
+  ];
+}
+
+/** Returns the instances that a container provides, or would provide if it ran. */
+export const instancesOf = ({ services, defines }: ListedContainer) => defines ?? services;
+
+const crashOf = ({ id, name, state, crash }: ListedContainer): Crash => ({
+  id,
+  name,
+  ...(crash && { exitCode: crash.exitCode }),
+  ...((state === 'running' || state === 'restarting') && { restarting: true }),
+});
+
+/** Returns a workload for each service of a container that has crashed, or one for a worker. */
+export function workloadsOfCrash(
+  container: string,
+  reports: readonly ReportedCrash[],
+  listed: ListedContainer | undefined,
+): Workload[] {
+  const crash = reports.find((report) => report.crash)?.crash ?? (listed && crashOf(listed));
+  const hasListedProof = listed?.crash !== undefined && listed.crash.cause !== 'unknown';
+  const isProven = hasListedProof || reports.some((report) => report.isProven);
+  const isMuted = reports.length > 0 && reports.every((report) => report.isMuted);
+  const state = isMuted ? 'muted' : isProven ? 'crashed' : 'exited';
+  // A container that keeps restarting has its ports between its crashes.
+  const reaches = listed && [...listed.services, ...(listed.ports ?? [])].filter(({ reach }) => reach);
+  const common = { state, container, crash, reaches, listed } as const;
+  const instances = listed ? instancesOf(listed) : [];
+  const services = new Set([
+    ...reports.flatMap((report) => report.services),
+    ...instances.map(({ name }) => name),
+  ]);
+  if (services.size === 0)
+    return [{ ...common, name: listed ? groupName(listed) : (crash?.group ?? container), isService: false }];
+  return [...services].map((name) => ({
+    ...common,
+    name,
+    isService: true,
+    instance: instances.find((instance) => instance.name === name)?.id,
+  }));
+}
+
+/**
+ * Returns what only a container's listing shows.
+ * @param known the instances that the live state has; undefined without one
+ */
+export function workloadsOfListed(
+  listed: ListedContainer,
+  known: ReadonlySet<string> | undefined,
+): Workload[] {
+  const { name: container, state, services, defines = [], refused, ports = [] } = listed;
+  const idle = state === OVERTAKEN ? 'unknown' : 'stopped';
+  const ofInstance = ({ id, name }: (typeof defines)[number], state: WorkloadState): Workload => ({
+    name,
+    isService: true,
+    state,
+    container,
+    listed,
+    instance: id,
+    reaches: reachesOf(listed, id),
+  });
+  if (defines.length > 0)
+    return defines
+      .filter(({ id }) => state !== OVERTAKEN || !known?.has(id))
+      .map((instance) => ofInstance(instance, idle));
+  if (services.length > 0)
+    return services
+      .filter(({ id }) => !known?.has(id))
+      .map((service) => {
+        const atAgent = agentStateOf(service);
+        // The catalog is newer, so an instance that it lacks is never healthy.
+        const holds = known === undefined || atAgent === 'unregistered' || atAgent === 'redeploying';
+        return ofInstance(service, holds ? atAgent : 'unknown');
+      });
+  return [
+    {
+      name: groupName(listed),
+      isService: false,
+      state: refused ? 'unregistered' : state === 'running' ? 'running' : idle,
+      container,
+      listed,
+      ports: ports.map(({ port }) => port),
+      reaches: reachesOf(listed),
+    },
+  ];
+}
+
+/** The states that a fault of a running container replaces. The others are worse, or say that nothing is known or expected. */
+const WORKING: readonly WorkloadState[] = ['warning', 'none', 'running', 'passing'];
+
+/**
+ * Returns a workload with the fault of its running container, if that has one.
+ * @param isMuted the document accepts that fault
+ */
+export function withRunningFault(workload: Workload, isMuted = false): Workload {
+  const { unhealthy, recentCrash } = workload.listed ?? {};
+  const fault = unhealthy ? 'unhealthy' : recentCrash && 'restarted';
+  if (fault === undefined || !WORKING.includes(workload.state)) return workload;
+  if (isMuted) return workload.isService ? workload : { ...workload, state: 'muted' };
+  return { ...workload, state: fault };
+}
