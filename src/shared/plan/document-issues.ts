@@ -40,7 +40,7 @@ function exposedIssue(secure: Topology['secure'], builder: PlanBuilder): void {
           'confirm',
           msg`Port ${port} is open to everyone who can reach the hosts: without TLS, tokens are sent unencrypted.`,
         ] as const);
-  builder.issue({ severity, code: 'api-exposed', message });
+  builder.issue({ severity, code: 'api-exposed', scope: [], message });
 }
 
 /** Reports ports that bind to the API's address, and so are exposed with it unless Raftyard manages the firewall. */
@@ -68,7 +68,7 @@ export function documentIssues(
 ): void {
   const secure = { ...topology.secure, acl: topology.secure.acl || haveOwnAcls(nodes, facts) };
   const confirm = (code: IssueCode, message: Message): void =>
-    builder.issue({ severity: 'confirm', code, message });
+    builder.issue({ severity: 'confirm', code, scope: [], message });
   if (topology.api === 'exposed') {
     exposedIssue(secure, builder);
     const server = nodes.find(({ role }) => role === 'server');

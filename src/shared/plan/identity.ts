@@ -1,4 +1,4 @@
-/** Decides whether two plans are the same. No message is compared, so rewording one never invalidates a plan. */
+/** Decides whether two plans are the same. No message is compared, so rewording one never changes an ID. */
 
 import { releasedText } from '../desired/released-text.js';
 import { digestOf, sha256Hex } from '../digest.js';
@@ -57,8 +57,13 @@ export const lastingIssues = <Issue extends Pick<PlanIssue, 'code'>>(issues: rea
   issues.filter(({ code }) => !TRANSIENT.has(code));
 
 /** Identifies an issue by its severity, code and subject. */
-export const issueKey = ({ severity, code, host, node, address }: PlanContent['issues'][number]): string =>
-  JSON.stringify([severity, code, host, node, address]);
+export const issueKey = ({
+  severity,
+  code,
+  host,
+  node,
+  address,
+}: Omit<PlanIssue, 'message' | 'scope'>): string => JSON.stringify([severity, code, host, node, address]);
 
 export type Rewording = (text: string) => string;
 

@@ -105,6 +105,7 @@ export function limitIssues(builder: PlanBuilder, draft: Draft): void {
     builder.issue({
       severity: 'confirm',
       code: 'limit-firewalls',
+      scope: joining.map(({ node }) => node.node),
       message: msg`The firewalls of the other clients are not changed, and may block gossip from ${nameList(joining.map(({ node }) => node.node))}`,
       hint: offering(msg`Apply without a limit afterwards, or set networks in the document.`, 'networks'),
     });

@@ -84,6 +84,7 @@ export function networkIssues(builder: PlanBuilder, draft: Draft): void {
     builder.issue({
       severity: 'confirm',
       code: 'firewall-networks',
+      scope: [],
       message: msg`Consul’s ports are open to every machine in ${networks}, and the cluster is not fully secured against them`,
       hint: msg`Turn on gossip encryption, TLS and ACLs, or remove networks to allow only the cluster’s hosts.`,
     });

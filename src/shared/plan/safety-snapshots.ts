@@ -171,6 +171,7 @@ function issueOf({ datacenter, diverged, servers }: State, obstacle: Obstacle): 
   return {
     severity: 'confirm',
     code: NO_SNAPSHOT,
+    scope: diverged ? servers.map(({ node }) => `${datacenter} ${node}`) : [datacenter],
     message: diverged
       ? msg`Cannot save a snapshot of the diverged data of ${servers.map(({ node }) => node)} first: ${why}`
       : msg`Cannot save a snapshot of ${datacenter} first: ${why}`,

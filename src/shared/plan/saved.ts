@@ -3,9 +3,11 @@ import { releasedText } from '../desired/released-text.js';
 import type { PlanDifference } from '../errors.js';
 import { groupBy } from '../group-by.js';
 import { msg } from '../text/index.js';
+import { unreviewedConfirmations } from './confirmations.js';
 import { covers } from './covers.js';
 import { issueText, stepKey } from './difference.js';
 import { issueKey, type Rewording, rewordedActions } from './identity.js';
+import { blockingIssues } from './plan.js';
 import { STEP_KINDS, traitsOf } from './step-kinds.js';
 import type { Plan, PlanIssue, Step } from './types.js';
 
@@ -54,11 +56,12 @@ function unreviewedChanges(saved: SavedContent, current: Plan): Change[] {
   return changesAmong(current.steps, saved).filter((change) => !isReviewed(change));
 }
 
-/** Returns the new confirmations and blockers. An ID does not depend on all of them. */
+/** Returns the new blockers, and the confirmations that are new or cover more. An ID does not depend on all of them. */
 function unreviewedIssues(saved: SavedContent, current: Plan): PlanIssue[] {
-  const reviewed = new Set(contentOf(saved).issues.map(issueKey));
-  const isInformation = ({ severity }: PlanIssue): boolean => severity === 'note' || severity === 'warning';
-  return current.issues.filter((issue) => !isInformation(issue) && !reviewed.has(issueKey(issue)));
+  const { issues } = contentOf(saved);
+  const known = new Set(issues.map(issueKey));
+  const blockers = blockingIssues(current).filter((issue) => !known.has(issueKey(issue)));
+  return [...blockers, ...unreviewedConfirmations(issues, current.issues)];
 }
 
 /** The document says which machine a host's name means, and every apply records it on the hosts. */

@@ -409,6 +409,11 @@ export interface PlanIssue {
   readonly message: Message;
   /** Suggested action, or the available options. */
   readonly hint?: Message;
+  /**
+   * What a confirmation covers beyond its host or node and the document, such as the containers that restart. A reviewed plan is outdated
+   * by a new item. Without a scope, it is outdated by any change to the message: see confirmations.ts.
+   */
+  readonly scope?: readonly string[];
   /** For `registrar-socket`: the document does not limit the names that containers may claim. */
   readonly anyName?: true;
   /** For `at-next-re-creation`: the difference does no harm until then. */

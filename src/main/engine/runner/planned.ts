@@ -1,7 +1,8 @@
 /** Turns a plan definition into an operation. It locks the hosts, plans and applies, so that only a plan made under the lock is run. */
 
 import { RaftyardError } from '../../../shared/errors.js';
-import { differenceOf } from '../../../shared/plan/difference.js';
+import { unreviewedConfirmations } from '../../../shared/plan/confirmations.js';
+import { differenceOf, issueText } from '../../../shared/plan/difference.js';
 import { blockingIssues, needsName, outlineOf, sharedMachines } from '../../../shared/plan/index.js';
 import { repeating } from '../../../shared/plan/issue-text.js';
 import { serverHosts } from '../../../shared/plan/lineage/find.js';
@@ -68,6 +69,13 @@ function effectsToConfirm(definition: PlanDefinition, { plan, needsConfirmation 
   ];
 }
 
+/** Returns how the plan under the lock differs from the agreed one, if it does. An ID does not depend on what a confirmation covers. */
+function changeSince(agreed: RunnablePlan, planned: RunnablePlan): Message | undefined {
+  if (planned.plan.id !== agreed.plan.id) return differenceOf(agreed, planned);
+  const [unreviewed] = unreviewedConfirmations(agreed.plan.issues, planned.plan.issues);
+  return unreviewed && issueText(unreviewed);
+}
+
 const hostsWithRecords = ({ facts = {} }: RunnablePlan): string[] =>
   Object.values(facts).flatMap((found) => (found.reachable && found.work !== undefined ? found.host : []));
 
@@ -116,10 +124,11 @@ export function planOperation<Planned extends RunnablePlan>(
       };
     },
     begin: async ({ planned }, site) => {
-      if (agreed !== undefined && planned.plan.id !== agreed.plan.id)
+      const change = agreed && changeSince(agreed, planned);
+      if (change !== undefined)
         throw new RaftyardError(
           'plan-outdated',
-          msg`the hosts have changed since the plan was created: ${differenceOf(agreed, planned)}`,
+          msg`the hosts have changed since the plan was created: ${change}`,
           {
             hint: msg`Plan again, review the plan, and apply it.`,
           },

@@ -60,6 +60,7 @@ export function planDestroy(
       builder.issue({
         severity: 'confirm',
         code: 'host-unreachable',
+        scope: [],
         host: node.host,
         message: msg`${node.host} is unreachable: ${found?.error.message ?? msg`no host information`}; nothing is removed there`,
         hint: topology.secure.tls

@@ -36,6 +36,7 @@ export function ipv6Issues(builder: PlanBuilder, { topology, nodes, facts, rollO
     builder.issue({
       severity: isUntested ? 'confirm' : 'blocker',
       code: 'ipv6-clients',
+      scope: clients.map(({ node }) => node),
       message: isUntested
         ? msg`It is untested whether clients get their certificates from servers with IPv6 addresses: ${names}`
         : msg`These clients would never start, because Consul before 1.22 cannot get a certificate from a server with an IPv6 address: ${names}`,

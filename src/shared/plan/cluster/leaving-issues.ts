@@ -89,6 +89,11 @@ function removalIssues(builder: PlanBuilder, { topology, membership, options }: 
     builder.issue({
       severity: 'confirm',
       code: 'node-leaves',
+      scope: [
+        ...places,
+        ...namesOf(members),
+        ...(options.keepData === true ? [] : places.map((host) => `${host} data`)),
+      ],
       message: removalMessage(places, namesOf(members), options.keepData === true),
       ...(options.keepData === true || hosts.every(({ node, facts }) => volumesOn(node, facts).length === 0)
         ? {}
@@ -191,6 +196,7 @@ function quorumIssues(
     builder.issue({
       severity: 'confirm',
       code: 'tolerance-falls',
+      scope: [datacenter],
       message: msg`${datacenter} will have ${serversIn(servers.length)} and tolerate ${failuresIn(after)} instead of ${before}`,
     });
 }

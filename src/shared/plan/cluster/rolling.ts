@@ -166,6 +166,8 @@ export function writesStop(builder: PlanBuilder, nodes: readonly DesiredNode[], 
     builder.issue({
       severity: 'confirm',
       code: 'writes-stop',
+      // Each stop is a step, which is compared by itself.
+      scope: [],
       message:
         servers.length === 1
           ? msg`${datacenter} has one server: it accepts no writes while ${away} is stopped`

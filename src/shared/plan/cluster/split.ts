@@ -81,6 +81,7 @@ export function reportSplits(builder: PlanBuilder, splits: readonly Split[]): vo
     builder.issue({
       severity: removed.length > 0 ? 'confirm' : 'warning',
       code: 'split-servers',
+      scope: removed.map(({ node, facts }) => `${node} ${facts.host}`),
       message:
         removed.length > 0
           ? msg`${datacenter} has two sets of servers with different data. This plan removes ${named(removed)}, and keeps ${named(placed)}`

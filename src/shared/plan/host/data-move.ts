@@ -83,11 +83,15 @@ export function dataMoveIssues(
       : [];
   }
   if (dataVolumeOf(existing) === undefined)
-    return issue(
-      'confirm',
-      'data-loss',
-      msg`The data of ${node.node} is not on a volume: its new container starts without it, and gets a new node ID`,
-    );
+    return [
+      {
+        severity: 'confirm',
+        code: 'data-loss',
+        host: node.host,
+        scope: [],
+        message: msg`The data of ${node.node} is not on a volume: its new container starts without it, and gets a new node ID`,
+      },
+    ];
   const from = volumeToCopy(node, existing);
   if (from === undefined) return [];
   const to = node.volume?.name;

@@ -18,6 +18,7 @@ import { dataVolumeOf } from '../server-data.js';
 import type { PlanIssue } from '../types.js';
 import { isOurs, sameImage } from './compare.js';
 import { dockerHint } from './docker-offer.js';
+import { digestAt } from './files.js';
 import { notPinned, versionToCome } from './image.js';
 import { hasTls, portsTaken } from './ports.js';
 import { fileNeeds, type HostInput } from './steps.js';
@@ -43,6 +44,7 @@ export function noRoot({ user, docker }: ReachableFacts): {
 export const unreachableHost = (host: string, found: UnreachableFacts | undefined): PlanIssue => ({
   severity: 'confirm',
   code: 'host-unreachable',
+  scope: [],
   host,
   message: msg`${host} is unreachable: ${found?.error.message ?? msg`no host information`}; nothing is changed there`,
   ...(found?.error.hint === undefined ? {} : { hint: msg`${found.error.hint}` }),
@@ -260,6 +262,7 @@ export function conflicts(input: HostInput, existing: ContainerFacts | undefined
       issues.push({
         severity: 'confirm',
         code: 'edited-file',
+        scope: [`${file.path} ${digestAt(facts, file.path)}`],
         host: node.host,
         message: msg`${file.path} was edited manually after Raftyard wrote it; the edit would be lost`,
       });
@@ -332,6 +335,7 @@ export function upgradeBlocker(
     return {
       severity: 'confirm',
       code: 'upgrade-unknown',
+      scope: [change],
       host: node.host,
       message: msg`${change}: the version of ${version === undefined ? existing.image : name} is unknown, so the new Consul may not be able to read the data`,
     };

@@ -49,6 +49,7 @@ export const checkRuntime = phase((builder, { nodes, facts }) => {
       builder.issue({
         severity: 'confirm',
         code: 'runtime-mounts',
+        scope: same.flatMap(({ node }) => paths.split(':').map((path) => `${node} ${path}`)),
         message: msg`${nameList(same.map(({ node }) => node))} will be able to read these paths of the host: ${paths.split(':')}`,
         hint: msg`They are listed in runtime.mounts, and must stay on the host. Their SELinux labels do not change, so the container runs without SELinux confinement.`,
       });

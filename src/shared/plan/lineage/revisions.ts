@@ -117,7 +117,7 @@ export function movedServersIssue(
   );
   if (moved.length === 0) return null;
   const message = msg`Another computer has moved the servers to ${nameList(moved)}, which the document does not list`;
-  if (overwrite) return { severity: 'confirm', code: 'revision-unseen', message };
+  if (overwrite) return { severity: 'confirm', code: 'revision-unseen', scope: moved, message };
   const recover = msg`Merge the applied document from one of these hosts${suggest('pull-from-host')}.`;
   return { severity: 'blocker', code: 'revision-unseen', message, hint: orOverwrite(recover, kind) };
 }
@@ -169,7 +169,7 @@ export function revisionIssue(
     };
   const message = named(msg`This plan undoes changes that were applied from another computer: ${changes}`);
   return overwrite
-    ? { severity: 'confirm', code, message }
+    ? { severity: 'confirm', code, scope: [`revision ${current.number} at ${current.at}`], message }
     : {
         severity: 'blocker',
         code,

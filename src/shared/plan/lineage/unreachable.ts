@@ -45,9 +45,10 @@ export function unreadRevisionIssue(
   );
   const steps = plan.steps.filter(({ host }) => later.has(host));
   if (changeCount({ steps }) === 0) return null;
-  const message = msg`This plan may undo changes that another computer made on ${nameList(steps.map(({ host }) => host))}: their revision is on the servers’ hosts, which are unreachable`;
+  const hosts = [...new Set(steps.map(({ host }) => host))];
+  const message = msg`This plan may undo changes that another computer made on ${nameList(hosts)}: their revision is on the servers’ hosts, which are unreachable`;
   if (seen === undefined) return { severity: 'warning', code: 'revision-unknown', message };
-  if (overwrite) return { severity: 'confirm', code: 'revision-unseen', message };
+  if (overwrite) return { severity: 'confirm', code: 'revision-unseen', scope: hosts, message };
   const hint = msg`Make the host of a server reachable. If you are sure that your document is current, overwrite the changes${suggest('overwrite', plan.kind)}.`;
   return { severity: 'blocker', code: 'revision-unseen', message, hint };
 }

@@ -119,6 +119,7 @@ function confirmStrangers(builder: PlanBuilder, { nodes, facts, rollOut, members
     builder.issue({
       severity: 'confirm',
       code: 'unknown-members',
+      scope: [...new Set(strangers)],
       message: msg`These members are not in the document, and would receive the new gossip key: ${[...new Set(strangers)]}`,
       hint: msg`If one is not yours, block its address in your firewall and wait until it has failed.`,
     });

@@ -131,6 +131,7 @@ function addRepair(
   builder.issue({
     severity: 'confirm',
     code: 'foreign-key',
+    scope: foreign,
     message: plural(
       foreign.length,
       msg`A gossip key that Raftyard did not install is removed from every agent. Agents outside the document that depend on it are cut off`,

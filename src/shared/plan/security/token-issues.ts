@@ -28,6 +28,7 @@ export function confirmUnknownTokens(
   builder.issue({
     severity: 'confirm',
     code: 'unknown-token',
+    scope: unknown,
     message: msg`Tokens that another computer created are revoked, and whatever uses them loses its access: ${unknown}`,
     hint: msg`Your secret store does not have them. Check that your document has your colleagues’ changes.`,
   });

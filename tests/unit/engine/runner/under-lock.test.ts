@@ -10,7 +10,7 @@ import { thisProcess } from '../../../../src/main/store/process-identity.js';
 import { RaftyardError } from '../../../../src/shared/errors.js';
 import { HOST_LOCK, lockPath, planApply } from '../../../../src/shared/plan/index.js';
 import type { Plan } from '../../../../src/shared/plan/types.js';
-import { english } from '../../../../src/shared/text/index.js';
+import { english, msg } from '../../../../src/shared/text/index.js';
 import { temporaryFolder } from '../../../support/temporary.js';
 import { bareFacts, threeServers } from '../../plan/fixture.js';
 import { LockHosts } from '../../support/lock-hosts.js';
@@ -109,6 +109,21 @@ describe('a run under the lock', () => {
       NAMES.map((name) => `lock ${name}`),
     );
     expect([hosts.locked, hosts.open]).toEqual([[], 0]);
+  });
+
+  it('refuses a plan with the same ID whose confirmation covers more', async () => {
+    const hosts = new LockHosts();
+    const cutting = (...scope: string[]): Plan => ({
+      ...empty,
+      issues: [{ severity: 'confirm', code: 'dns-cut-off', scope, message: msg`Cut off: ${scope}` }],
+    });
+    const run = (plan: Plan) =>
+      runPlan(topology, contextOf(hosts), { plan: look(hosts, plan), agreed: cutting('a', 'b'), begin });
+    await expect(run(cutting('a', 'c'))).rejects.toMatchObject({
+      code: 'plan-outdated',
+      message: expect.stringContaining('Cut off: a, c'),
+    });
+    expect((await run(cutting('a')))?.result).toBe('done');
   });
 
   it('releases the locks when cancelled during inspection, or when there is nothing to run', async () => {

@@ -49,15 +49,15 @@ function reportOverlap(
   ends: boolean,
   registrations: Registrations | undefined,
 ): void {
-  const users = instanceTexts(
-    (registrations?.instances ?? []).filter(
-      (one) => one.application === application && one.token === 'former',
-    ),
+  const instances = (registrations?.instances ?? []).filter(
+    (one) => one.application === application && one.token === 'former',
   );
+  const users = instanceTexts(instances);
   if (ends)
     builder.issue({
       severity: 'confirm',
       code: 'token-rotation',
+      scope: [application, ...instances.map(({ id, node }) => `${application} ${id} ${node}`)],
       message:
         users.length === 0
           ? msg`Containers of ${application} that still have the previous token lose their access`

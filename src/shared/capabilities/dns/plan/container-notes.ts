@@ -63,6 +63,7 @@ export function containerIssues(
     issues.push({
       severity: 'confirm',
       code: 'dns-cut-off',
+      scope: cutOff,
       host,
       message: msg`These containers cannot reach the resolver from their macvlan or ipvlan network, and will resolve no names: ${nameList(cutOff)}`,
       hint: msg`First give each one a DNS server of its own: \`dns: ${server}\` in Compose, or \`--dns ${server}\`.`,
@@ -73,6 +74,7 @@ export function containerIssues(
     issues.push({
       severity: 'confirm',
       code: 'dns-port-wanted',
+      scope: stopped,
       host,
       message: msg`These stopped containers publish port 53, and cannot start once the resolver listens there: ${nameList(stopped)}`,
       hint: publishElsewhere(node),

@@ -46,11 +46,16 @@ export function restartIssue(
     return [{ severity: 'blocker', code: 'engine-restart-blocked', host, ...obstacle }];
   if (isIdle(node, facts)) return [];
   const isLive = facts.docker?.liveRestore === true;
-  return [restartText(node, facts, removed), ...(isLive ? [] : sideEffects(facts))].map((message) => ({
-    severity: isLive ? 'note' : 'confirm',
-    code: 'engine-restart',
-    host,
-    message,
+  const issue = { code: 'engine-restart', host } as const;
+  const message = restartText(node, facts, removed);
+  if (isLive) return [{ severity: 'note', ...issue, message }];
+  // An interrupted run may have started the resolver.
+  const unlisted = [...removed, resolverName(node.clusterId)];
+  const scope = (facts.dns?.running ?? []).map(({ name }) => name).filter((name) => !unlisted.includes(name));
+  return [{ scope, message }, ...sideEffects(facts)].map((effect) => ({
+    severity: 'confirm',
+    ...issue,
+    ...effect,
   }));
 }
 
@@ -81,7 +86,7 @@ export function restartText(
 }
 
 /** Describes the containers for which a restart is more than a short interruption. */
-function sideEffects({ dns }: ReachableFacts): Message[] {
+function sideEffects({ dns }: ReachableFacts): Pick<PlanIssue, 'scope' | 'message'>[] {
   const running = dns?.running ?? [];
   const slow = running.flatMap(({ name, stopSeconds = 0 }) => {
     if (stopSeconds < 0) return `${name} (∞)`;
@@ -92,11 +97,19 @@ function sideEffects({ dns }: ReachableFacts): Message[] {
     ...(slow.length === 0
       ? []
       : [
-          msg`These containers may take long to stop, and the host’s other containers can be down meanwhile: ${slow}`,
+          {
+            scope: slow,
+            message: msg`These containers may take long to stop, and the host’s other containers can be down meanwhile: ${slow}`,
+          },
         ]),
     ...(paused.length === 0
       ? []
-      : [msg`These paused containers are restarted too, and then paused again: ${paused}`]),
+      : [
+          {
+            scope: paused.map((name) => `${name} paused`),
+            message: msg`These paused containers are restarted too, and then paused again: ${paused}`,
+          },
+        ]),
   ];
 }
 

@@ -94,9 +94,14 @@ function clusterText({ node, all }: PlannedHost, opening: Opening): Message {
   return text;
 }
 
+/** Returns each source with the port, and with each program or container that it reaches there. */
+const accessBy = (facts: ReachableFacts, { port, from }: Opening): string[] =>
+  from.flatMap((source) => [port, ...usersOf(facts, [port])].map((target) => `${source} ${target}`));
+
 function added(input: PlannedHost, rules: PrivateRules): Finding | undefined {
   const { facts, all } = input;
-  const texts = beyond(rules.openings, installedOn(facts)?.openings).flatMap((opening) => {
+  const openings = beyond(rules.openings, installedOn(facts)?.openings);
+  const texts = openings.flatMap((opening) => {
     const isNewToCluster = beyond([opening], confirmedIn(all)).length > 0;
     if (isNewToCluster) return clusterText(input, opening);
     const isUnusedHere = knowsUsers(facts) && usersOf(facts, [opening.port]).length === 0;
@@ -106,6 +111,7 @@ function added(input: PlannedHost, rules: PrivateRules): Finding | undefined {
   return {
     severity: 'confirm',
     code: 'private-from',
+    scope: openings.flatMap((opening) => accessBy(facts, opening)),
     message: msg`These machines outside the cluster gain access: ${joinReasons(texts)}`,
     hint: msg`The rules trust the source address, and do not encrypt the traffic. For a program on the host’s network, the host’s firewall must open the port too.`,
   };

@@ -72,6 +72,7 @@ function opening(facts: ReachableFacts, rules: PrivateRules | undefined): Findin
   return {
     severity: 'confirm',
     code: 'private-opened',
+    scope: users,
     message: msg`No longer private, so any machine that reaches the host may connect: ${users}`,
     hint: offering(msg`To prevent that, keep these ports in privatePorts.`, 'private-ports'),
   };
@@ -104,6 +105,7 @@ function routed(facts: ReachableFacts, rules: PrivateRules, bridge: string): Fin
   return {
     severity: 'confirm',
     code: 'private-routed',
+    scope: [...new Set(bridges)],
     message: msg`The containers on ${[...new Set(bridges)]} have public addresses, at which other machines will no longer reach them`,
     hint: msg`Use the host’s address and a published port instead.`,
   };

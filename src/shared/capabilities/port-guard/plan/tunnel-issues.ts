@@ -83,6 +83,14 @@ export function tunnelIssues({ node, facts, all }: PlannedHost): Omit<PlanIssue,
       : msg`${use}. The tunnel may need one of these ports, which would become private: ${withPrograms(facts, closing)}`;
     return certain
       ? [{ severity: 'blocker', code: 'private-tunnel', message, hint }]
-      : [{ severity: 'confirm', code: 'private-tunnel-unknown', message, hint }];
+      : [
+          {
+            severity: 'confirm',
+            code: 'private-tunnel-unknown',
+            scope: withPrograms(facts, closing),
+            message,
+            hint,
+          },
+        ];
   });
 }

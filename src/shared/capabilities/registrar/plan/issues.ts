@@ -46,6 +46,7 @@ export function claims({ registerContainers, secure }: Topology): Message {
 export const socketIssue = (topology: Topology, hosts: readonly string[]): PlanIssue => ({
   severity: 'confirm',
   code: 'registrar-socket',
+  scope: hosts,
   message: msg`The registrar mounts the Docker socket on ${nameList(hosts)}, which gives it root access to the host. From then on, ${claims(topology)}.`,
   ...(topology.registerContainers?.services === undefined
     ? {

@@ -116,6 +116,7 @@ export function addTimers(
     builder.issue({
       severity: 'confirm',
       code: 'snapshot-token',
+      scope: first,
       message: msg`For daily snapshots, a token with acl:write is stored on ${first}. This token and each snapshot give full access to the cluster; only root can read them`,
     });
 }
