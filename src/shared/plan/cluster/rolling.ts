@@ -125,7 +125,11 @@ export function addReplacements(
             before: msg`${existing.name} (${existing.image})`,
             after: msg`${node.container.name}: ${work.why}`,
             risk: leadership === 'leaderless' ? 'high' : 'medium',
-            note: live ? batchNote(group) : leadership === 'leaderless' ? WITHOUT_LEADER : msg``,
+            note: live
+              ? batchNote(group)
+              : leadership === 'leaderless' && existing.running
+                ? WITHOUT_LEADER
+                : msg``,
             commands: [
               commandLine(['docker', 'stop', existing.name]),
               runLine(node.container),
