@@ -1,11 +1,13 @@
 /** Unusual SSH servers and networks: either the cluster deploys, or the error names the cause. */
 
+import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { createConnector } from '../../../src/main/host/index.js';
 import type { HostConnector } from '../../../src/main/host/types.js';
+import { sha256Hex } from '../../../src/shared/digest.js';
 import type { Host, Topology } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../support/temporary.js';
 import {
@@ -30,6 +32,9 @@ withoutSharedConnections();
 const servers: Server[] = [];
 const sockets = new Set<Socket>();
 const pools: HostConnector[] = [];
+
+/** Counts the key exchanges in the log of the session's own sshd. */
+const KEY_EXCHANGES = 'journalctl -q _PID=$PPID | grep -c "NEWKEYS received"';
 
 let whole: Topology;
 let one: Topology;
@@ -156,6 +161,27 @@ describe('an sshd', () => {
     } finally {
       await rootScript(whole, HOST, `mv ${saved} /root/.bashrc`);
     }
+  });
+
+  it.each([
+    ['volume', '1M'],
+    ['time', 'default 1'],
+  ])('keeps a busy connection while it renews its keys by %s', async (_limit, rekeyLimit) => {
+    await withSshd(whole, `RekeyLimit ${rekeyLimit}\nLogLevel DEBUG1`, async () => {
+      const [host] = one.hosts;
+      if (host === undefined) throw new Error(`no ${HOST}`);
+      const context = newContext(one);
+      try {
+        const { connection } = await context.connector.connect(host);
+        const stdin = randomBytes(3 * 1024 ** 2).toString('hex');
+        const upload = async (): Promise<string> => (await connection.exec(['sha256sum'], { stdin })).stdout;
+        const exchanges = async () => Number((await connection.exec(['sh', '-c', KEY_EXCHANGES])).stdout);
+        while ((await exchanges()) <= 3)
+          for (const sum of await Promise.all([upload(), upload()])) expect(sum).toContain(sha256Hex(stdin));
+      } finally {
+        await context.close();
+      }
+    });
   });
 
   it('is retried when it has too many pending connections', async () => {

@@ -3,7 +3,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import ssh2, { type Algorithms, type KexAlgorithm } from 'ssh2';
-import { afterAll, afterEach, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
 import { createConnector } from '../../../src/main/host/index.js';
 import type { ConnectorOptions, ConnectorPrompts, HostConnector } from '../../../src/main/host/types.js';
 import { newKeyPair } from '../../../src/main/range/state.js';
@@ -191,6 +191,42 @@ describe('a server at its connection limit', () => {
       message: expect.stringContaining('Exceeded MaxStartups') as string,
     });
     expect(calls()).toBe(3);
+  });
+});
+
+describe('a renewal of the session’s keys', () => {
+  /** Logs in, and lets the server renew the keys with this host key. Resolves with what the server sees next. */
+  async function renewWith(hostKey: string): Promise<'renewed' | 'closed'> {
+    const server = new ssh2.Server({ hostKeys: [keys.ed25519.private] });
+    servers.push(server);
+    const session = new Promise<ssh2.Connection>((resolve) =>
+      server.once('connection', (client) => {
+        client.on('error', () => undefined);
+        client.on('authentication', (context) => context.accept());
+        resolve(client);
+      }),
+    );
+    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    // The user would accept any key, and is not asked again.
+    const asked = vi.fn(() => Promise.resolve(true));
+    await connector({ prompts: person(asked) }).connect(host((server.address() as AddressInfo).port));
+    const client = await session;
+    const { _protocol } = client as unknown as { _protocol: { _hostKeys: Record<string, unknown> } };
+    _protocol._hostKeys['ssh-ed25519'] = ssh2.utils.parseKey(hostKey);
+    const outcome = await new Promise<'renewed' | 'closed'>((resolve) => {
+      client.once('close', () => resolve('closed'));
+      client.rekey(() => resolve('renewed'));
+    });
+    expect(asked).toHaveBeenCalledOnce();
+    return outcome;
+  }
+
+  it('succeeds with the host key of the login', async () => {
+    expect(await renewWith(keys.ed25519.private)).toBe('renewed');
+  });
+
+  it('ends the connection with another host key', async () => {
+    expect(await renewWith(newKeyPair().private)).toBe('closed');
   });
 });
 

@@ -48,6 +48,7 @@ export async function dial(route: Route, options: DialOptions): Promise<Client> 
   const tried: Text[] = [];
   let refusal: RaftyardError | null = null;
   let hasKey = false;
+  let verifiedKey: Buffer | undefined;
   let giveUp = (_error: RaftyardError): void => undefined;
   const clock = new LoginClock({
     host: host.name,
@@ -93,6 +94,8 @@ export async function dial(route: Route, options: DialOptions): Promise<Client> 
     keepaliveCountMax: KEEPALIVE_MAX,
     algorithms: forSsh2(offer),
     hostVerifier: (key: Buffer, verdict: (accepted: boolean) => void) => {
+      // Each renewal of the session's keys asks again. ssh2 corrupts a busy connection unless it gets the answer at once.
+      if (verifiedKey !== undefined) return verdict(key.equals(verifiedKey));
       clock.stop();
       const presented = presentedKey(key);
       const remember = (): Promise<void> =>
@@ -106,7 +109,10 @@ export async function dial(route: Route, options: DialOptions): Promise<Client> 
       verifyHostKey(host, presented, options.files, consents, remember).then(
         (problem) => {
           clock.start();
-          if (problem === null) consents.prove(host, presented.fingerprint);
+          if (problem === null) {
+            consents.prove(host, presented.fingerprint);
+            verifiedKey = Buffer.from(key);
+          }
           refusal = problem;
           verdict(problem === null);
         },
