@@ -350,6 +350,25 @@ describe.each<[string, [string, Change[], ...string[]][]]>([
         ],
       ],
       [
+        'a maintenance that waits for its new token',
+        [
+          refused(
+            'PUT /v1/agent/service/maintenance/shop-1?enable=true',
+            'ACL not found',
+            1,
+            1,
+            1,
+            1,
+            1,
+            2,
+            2,
+            2,
+            2,
+            2,
+          ),
+        ],
+      ],
+      [
         'heartbeats for an unknown check',
         [refused('PUT /v1/agent/check/pass/service:shop', 'Unknown check "service:shop"', 0, 10)],
         'fault registration-lost',

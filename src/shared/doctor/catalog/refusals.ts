@@ -26,6 +26,8 @@ const OF_CLUSTER =
 const LASTING =
   /Permission denied|ACL not found|No path to datacenter|not allowed|Endpoint is blocked|Access is restricted|too large|exceeds/;
 const REGISTERS = /^\/v1\/(agent\/(service|check)|catalog)\/register/;
+/** `raftyard maintenance` repeats its request several times a second, until the agent knows its new token. */
+const MAINTENANCE = /^\/v1\/agent\/service\/maintenance\//;
 const HEARTBEAT = /^\/v1\/agent\/check\/(pass|warn|fail|update)\//;
 /** The paths that Raftyard asks only for one key or service that the user has chosen. */
 const OF_APPLICATIONS =
@@ -128,6 +130,7 @@ function requests(c: Case, { agent }: Registry, all: readonly Refusal[]): Cause[
     ({ at, path, error }) =>
       at > c.at - UNNAMED_MS / 2 &&
       !REGISTERS.test(path) &&
+      !MAINTENANCE.test(path) &&
       (LASTING.test(error) || (HEARTBEAT.test(path) && /Unknown check|associated TTL/.test(error))),
   );
   return [...groupBy(relevant, ({ method, path, from }) => `${method} ${path} ${from}`).values()]
