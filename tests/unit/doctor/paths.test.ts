@@ -124,6 +124,20 @@ it('does not blame a private port that admits the caller through from', () => {
   expect(causeWith('1024-65535')).toContain('a firewall rule blocks it');
 });
 
+it('does not blame a private port for a host that it admits', () => {
+  const { paths, ...rest } = evidenceOf('instances');
+  const admitted = paths.hosts.flatMap(({ setup }) => visibleIn(setup)?.addresses ?? []);
+  const privatePorts = [{ ports: ['1024-65535'], admitted, bridges: [], closesRoutes: true }];
+  const hosts = paths.hosts.map(({ name, setup }) => ({
+    name,
+    setup: mapReading(setup, (host) => ({ ...host, privatePorts, denials: [] })),
+  }));
+  const { findings } = evaluate({ ...rest, paths: { ...paths, hosts } });
+  expect(english(findings.find(({ code }) => code === 'instance-blocked')?.message ?? '')).toContain(
+    'a firewall or a missing route',
+  );
+});
+
 it('mutes a blocked instance only while no application is known to need it', () => {
   const { paths, ...rest } = evidenceOf('instances');
   const blocked = (trips: PathsEvidence['trips']) =>

@@ -241,7 +241,9 @@ function failure(net: Network, from: Space, instance: Instance, to: Place, { res
     sockets.every(({ address }) => address === '::')
   )
     return closed(end, to, instance);
-  const privately = local?.result === 'open' ? rulesAgainst(host.privatePorts, to.port, []) : undefined;
+  // A host's own containers are admitted by their bridge, not by its addresses.
+  const callers = from.host === host ? [] : from.host.addresses;
+  const privately = local?.result === 'open' ? rulesAgainst(host.privatePorts, to.port, callers) : undefined;
   if (privately !== undefined)
     return problemAt(host, 'instance-blocked', privatePortText(host.name, to.port, privately), {
       likely: true,
