@@ -17,7 +17,7 @@ import type { NewClusterQuestion } from '../../shared/live/identity.js';
 import type { IssueCode } from '../../shared/plan/issue-codes.js';
 import { repeatedIssue } from '../../shared/plan/issue-text.js';
 import { quote } from '../../shared/shell/quote.js';
-import { withMuteFile } from '../../shared/text/actions.js';
+import { withDocument } from '../../shared/text/actions.js';
 import { hostsIn, type Language, type Message, msg, plural, type Text } from '../../shared/text/index.js';
 import type { SshClientName, Topology } from '../../shared/topology/types.js';
 import type { ConnectorPrompts, Consent, HostKeyQuestion } from '../host/types.js';
@@ -110,11 +110,11 @@ export class App {
   /** Returns output with only the hints that the command's cluster can follow. */
   readonly #fitted = <T>(value: T): T => withRunnableHints(value, this.#offers);
 
-  /** Like `#fitted`, for text. If the command has read one document, the offers to mute name it. */
+  /** Like `#fitted`, for text. If the command has read one document, the commands about it name it. */
   readonly #readyToCopy = <T>(value: T): T => {
     const [file, ...others] = this.documents.values();
     const fitted = this.#fitted(value);
-    return file === undefined || others.length > 0 ? fitted : withMuteFile(fitted, quote(file));
+    return file === undefined || others.length > 0 ? fitted : withDocument(fitted, quote(file));
   };
 
   interrupt(): void {

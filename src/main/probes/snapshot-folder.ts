@@ -25,9 +25,11 @@ echo "folder-owner=$(folder_owner)"
 newest=$(past_archives | tail -n 1)
 echo "folder-newest=$newest"
 [ -n "$newest" ] || newest=$(all_archives | tail -n 1)
+intact=
+for one in $(past_archives | sort -r); do [ -z "$(raft_state "$one")" ] || { intact=$one; break; }; done
 for one in $(all_archives); do
   if [ -e "$one${BEFORE_LOSS}" ]; then echo "folder-archive=$one marked $(raft_state "$one")"
-  elif [ "$one" = "$newest" ]; then echo "folder-archive=$one plain $(raft_state "$one")"
+  elif [ "$one" = "$newest" ] || [ "$one" = "$intact" ]; then echo "folder-archive=$one plain $(raft_state "$one")"
   fi
 done
 )

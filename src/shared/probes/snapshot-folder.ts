@@ -21,7 +21,7 @@ export interface FolderFacts {
   readonly left?: true;
   /** The login may not read the folder. */
   readonly unread?: true;
-  /** The newest archive, and then the earlier ones from before a loss, newest first. */
+  /** The newest archive, the newest intact one, and the earlier ones from before a loss, newest first. */
   readonly archives: readonly FolderArchive[];
 }
 

@@ -116,21 +116,21 @@ export function forUnmanaged(message: Message): Message {
   return copyOf(message, { values: message.values.map(fit) });
 }
 
+/** The hints with these actions are always about the document that a command has read. Others may be about another one. */
+const ABOUT_OWN_DOCUMENT: readonly HintAction[] = ['mute', 'snapshot-list', 'snapshot-restore'];
+
 /**
- * Returns any data with the document in each command that edits its mutes. The hints of other commands may be about another document.
+ * Returns any data with the document in place of FILE, in the commands that are about it.
  * @param file quoted for a shell
  */
-export function withMuteFile<T>(data: T, file: string): T {
+export function withDocument<T>(data: T, file: string): T {
   const fill = (value: MessageValue): MessageValue => {
     if (isList(value)) return value.map(fill);
     if (!isMessage(value)) return value;
-    if (!isAction(value) || value.action !== 'mute') return copyOf(value, { values: value.values.map(fill) });
-    const words = value.words ?? commandOf('mute').split(' ');
-    return suggestCommand(
-      'mute',
-      words.map((word) => (word === 'FILE' ? file : word)).join(' '),
-      value.words,
-    );
+    if (!isAction(value) || !ABOUT_OWN_DOCUMENT.includes(value.action))
+      return copyOf(value, { values: value.values.map(fill) });
+    const command = String(value.values[0]).replace(/ FILE(?= |$)/, () => ` ${file}`);
+    return suggestCommand(value.action, command, value.words);
   };
   return mapMessages(data, fill) as T;
 }

@@ -300,7 +300,7 @@ more.describe('a login that needs a password for sudo', () => {
     expect(await cluster.advice()).toEqual(['plan', 'apply --start-empty dc1']);
     expect((await run('status')).text).not.toMatch(/\.snap|acl-reset/);
     const restore = `snapshot restore FILE ${newest}`;
-    expect((await run('plan')).text).toContain(restore);
+    expect((await run('plan')).text).toContain(restore.replace('FILE', cluster.computer.file));
     expect(await cluster.follow('apply --start-empty dc1')).not.toMatch(/no leader|latest secrets/);
     expect((await run('status')).text).toMatch(/warning: dc1 runs without the data.*only root can read/);
     await cluster.follow(restore);

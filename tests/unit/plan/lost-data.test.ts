@@ -68,8 +68,29 @@ describe('a datacenter without data', () => {
     );
     const odd = [archive(10), archive(11, { index: 0 }), archive(12, { future: true })];
     const facts = onEach(lost, (_, index) => ({ snapshots: folder(...odd.slice(index, index + 1)) }));
-    expect(english(lossIn(facts)?.message ?? '')).toContain('docker01:');
+    expect(english(lossIn(facts)?.message ?? '')).toMatch(
+      /The newest snapshot is docker01:\S+ Raftyard skipped damaged snapshots: docker02:2026-01-11T03-00-00Z\.snap$/,
+    );
   });
+
+  it('offers no damaged snapshot, even if there is no other', () => {
+    const facts = onEach(lost, (_, index) => ({
+      snapshots: index === 0 ? folder(archive(11, { index: 0 })) : undefined,
+    }));
+    expect(english(lossIn(facts)?.message ?? '')).toBe(
+      'dc1 has lost its data: none of its servers has any. Raftyard skipped damaged snapshots: docker01:2026-01-11T03-00-00Z.snap',
+    );
+  });
+
+  it.each([[[]], [['dc1']]])(
+    'says once where it looked, and that a bucket may have more: %j',
+    (startEmpty) => {
+      const hint = english(lossIn(onlyRecord, { startEmpty })?.hint ?? '');
+      expect(
+        hint.match(/looked only on this computer and on the servers’ hosts.*?snapshot list --bucket/g),
+      ).toHaveLength(1);
+    },
+  );
 
   it.each<[string, Facts]>([
     ['only the record remains', onlyRecord],

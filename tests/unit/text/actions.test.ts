@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { withDocument } from '../../../src/shared/text/actions.js';
 import {
   actionsOf,
   english,
@@ -25,6 +26,15 @@ describe('a hint with actions', () => {
     expect(english(suggest('snapshot-restore', '/a/$&.snap'))).toBe(
       ' (raftyard snapshot restore FILE /a/$&.snap)',
     );
+  });
+
+  it('names the document only in the commands that are about it', () => {
+    const restores = msg`Restore${suggest('snapshot-restore', "'a FILE'")}, or elsewhere${suggest('snapshot-restore-other', 'b')}.`;
+    const filled = withDocument(restores, '$&.raftyard');
+    expect(english(filled)).toBe(
+      "Restore (raftyard snapshot restore $&.raftyard 'a FILE'), or elsewhere (raftyard snapshot restore OTHER-FILE b).",
+    );
+    expect(actionsOf(filled)).toEqual(actionsOf(restores));
   });
 
   it('keeps its actions inside another message, through IPC, and when findings are merged', () => {

@@ -26,6 +26,7 @@ import {
   type Copies,
   hasUnread,
   indexWentBack,
+  isDamaged,
   latestOf,
   shareNoServer,
   timelineOf,
@@ -45,6 +46,8 @@ export interface Offer {
   /** The readable snapshots that may be the last one of the lost data, newest first. */
   readonly candidates: readonly Candidate[];
   readonly unread: UnreadFolders;
+  /** Names of the damaged archives that are newer than all candidates. */
+  readonly damaged: readonly string[];
 }
 
 /** Consecutive snapshots with no sign of a loss between them. */
@@ -153,7 +156,8 @@ function mayLackRestoredData(own: readonly Candidate[], last: Candidate, restore
 /** Returns the snapshots that could have the lost data although nothing proves it, oldest first. */
 function guessesFor(copies: Copies, present: Present, proven: readonly Candidate[]): Candidate[] {
   const restoredAt = latestOf(copies.restores);
-  const all = [...archivesIn(copies.folders), ...copies.here].toSorted(byTime);
+  const intact = archivesIn(copies.folders).filter((archive) => !isDamaged(archive));
+  const all = [...intact, ...copies.here].toSorted(byTime);
   const mayHaveBeenRestored = ({ takenAt }: Candidate): boolean => takenAt <= restoredAt;
   const isFound = ({ name }: Candidate): boolean => proven.some((snapshot) => snapshot.name === name);
   const possible = all.filter(
@@ -174,7 +178,15 @@ export function snapshotsToOffer(copies: Copies, present: Present): Offer {
   const [first] = found;
   const hasOwnSnapshot = first !== undefined && !mayLackRestoredData(own, first, restoredAt);
   const candidates = hasOwnSnapshot ? found : guessesFor(copies, present, found);
-  return { candidates: candidates.toReversed(), unread: copies.unread };
+  const newestAt = latestOf(candidates.map(({ takenAt }) => takenAt));
+  const damaged = archivesIn(copies.folders).filter(
+    (archive) => isDamaged(archive) && archive.takenAt > newestAt,
+  );
+  return {
+    candidates: candidates.toReversed(),
+    unread: copies.unread,
+    damaged: damaged.map(({ name }) => name),
+  };
 }
 
 /** Returns the snapshot to restore, if there is no doubt about it. */

@@ -41,9 +41,14 @@ function withDoubt(what: Message, { candidates, unread }: Offer): Message {
     : msg`${what}. Any of these may be the last snapshot of that data: ${listed}`;
 }
 
+const withDamaged = (text: Message, { damaged }: Offer): Message =>
+  damaged.length === 0 ? text : msg`${text}. Raftyard skipped damaged snapshots: ${nameList(damaged)}`;
+
 function withNewest(what: Message, offer: Offer): Message {
   const named = namedIn(offer);
-  return named === undefined ? withDoubt(what, offer) : msg`${what}. The newest snapshot is ${named.name}`;
+  const text =
+    named === undefined ? withDoubt(what, offer) : msg`${what}. The newest snapshot is ${named.name}`;
+  return withDamaged(text, offer);
 }
 
 export function lossText(lost: LostDatacenter): Message {
@@ -62,9 +67,11 @@ export const acceptedLossText = (lost: LostDatacenter): Message =>
 export function unrestoredText(datacenter: string, offer: Offer): Message {
   const what = msg`${datacenter} runs without the data that it had before a loss`;
   const named = namedIn(offer);
-  return named === undefined
-    ? withDoubt(what, offer)
-    : msg`${what}. The last snapshot of that data is ${named.name}`;
+  const text =
+    named === undefined
+      ? withDoubt(what, offer)
+      : msg`${what}. The last snapshot of that data is ${named.name}`;
+  return withDamaged(text, offer);
 }
 
 /** Returns the action that restores exactly this snapshot, which need not be the newest. */
@@ -83,8 +90,12 @@ function readingHint({ silent, here }: UnreadFolders): Message {
     : msg`To find the snapshot to restore, plan the document once all snapshots can be read${suggest('plan')}. If that is impossible, choose among the others${suggest('snapshot-list')}.`;
 }
 
+/** No document names a bucket, so Raftyard cannot look there by itself. */
+const withPlacesSearched = (advice: Message): Message =>
+  msg`${advice} Raftyard looked only on this computer and on the servers’ hosts. A bucket may have newer snapshots: \`raftyard snapshot list --bucket URL\`.`;
+
 /** Returns the advice for servers that run, and accept the cluster's tokens. */
-export function restoreHint(offer: Offer): Message {
+function restoreAdvice(offer: Offer): Message {
   const named = namedIn(offer);
   if (named !== undefined) return msg`Restore that snapshot to get the data back${restoring(named)}.`;
   if (hasUnread(offer.unread)) return readingHint(offer.unread);
@@ -93,11 +104,15 @@ export function restoreHint(offer: Offer): Message {
     : msg`If you have a snapshot, restore it${suggest('snapshot-list')}.`;
 }
 
+export const restoreHint = (offer: Offer): Message => withPlacesSearched(restoreAdvice(offer));
+
 export function unrestoredHint(offer: Offer): Message {
   const named = namedIn(offer);
   return named === undefined
     ? restoreHint(offer)
-    : msg`Restore that snapshot to replace the current data${restoring(named)}. If you no longer need the snapshot, delete it.`;
+    : withPlacesSearched(
+        msg`Restore that snapshot to replace the current data${restoring(named)}. If you no longer need the snapshot, delete it.`,
+      );
 }
 
 /** Returns the steps for servers that cannot take a snapshot before they are set up again. */
@@ -109,13 +124,15 @@ function startAndRestoreHint(lost: LostDatacenter): Message {
     return msg`Start ${datacenter} without data${start}, and then restore that snapshot${restoring(named)}.`;
   return hasUnread(unread)
     ? msg`${readingHint(unread)} Then start ${datacenter} without data${start}, and restore that snapshot.`
-    : msg`Start ${datacenter} without data${start}. ${restoreHint(lost)}`;
+    : msg`Start ${datacenter} without data${start}. ${restoreAdvice(lost)}`;
 }
 
 export const lossHint = (lost: LostDatacenter): Message =>
-  lost.loss === 'restarted'
-    ? msg`${restoreHint(lost)} Otherwise, accept the empty cluster${suggest('start-empty', lost.datacenter)}.`
-    : msg`${startAndRestoreHint(lost)} Use the same document and vault as before, so that existing tokens and certificates stay valid.`;
+  withPlacesSearched(
+    lost.loss === 'restarted'
+      ? msg`${restoreAdvice(lost)} Otherwise, accept the empty cluster${suggest('start-empty', lost.datacenter)}.`
+      : msg`${startAndRestoreHint(lost)} Use the same document and vault as before, so that existing tokens and certificates stay valid.`,
+  );
 
 /** For servers that reject the management token while a loss is neither proven nor ruled out. A reset of the tokens would hide it. */
 export const MAY_BE_LOST_HINT = msg`The servers may have lost their data. To find out, plan the document while all their hosts respond, with a login that may use sudo${suggest('plan')}.`;

@@ -59,9 +59,11 @@ export const archivesIn = (folders: readonly HostFolder[]) =>
     })),
   );
 
+export const isDamaged = ({ index }: Candidate): boolean => index === 0;
+
 /** Returns the snapshots that are neither damaged nor dated in the future, oldest first. */
 export function timelineOf({ folders, here }: Copies): Candidate[] {
-  const usable = archivesIn(folders).filter(({ index, future }) => index > 0 && !future);
+  const usable = archivesIn(folders).filter((archive) => !isDamaged(archive) && !archive.future);
   return [...usable, ...here].toSorted(byTime);
 }
 

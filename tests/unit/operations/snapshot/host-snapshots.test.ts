@@ -18,6 +18,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { removeSnapshots } from '../../../../src/main/capabilities/scheduled-snapshots/removal.js';
 import type { StepContext } from '../../../../src/main/engine/apply/context.js';
 import { putBeside } from '../../../../src/main/engine/snapshots/host-folder.js';
+import { sections } from '../../../../src/main/host/script-sections.js';
 import type { HostConnection, HostConnector } from '../../../../src/main/host/types.js';
 import {
   deleteHostSnapshot,
@@ -25,11 +26,13 @@ import {
   findSnapshots,
   isOnHost,
 } from '../../../../src/main/operations/snapshot/on-hosts.js';
+import { parseSnapshotFolder, snapshotFolderScript } from '../../../../src/main/probes/snapshot-folder.js';
 import { kitOf, listSnapshots, recordOf } from '../../../../src/main/store/snapshots/index.js';
 import { english, type Message } from '../../../../src/shared/text/index.js';
 import type { Topology } from '../../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../../support/temporary.js';
 import { threeServers } from '../../plan/fixture.js';
+import { archiveOf } from '../../store/made-archive.js';
 import { REAL } from '../../store/real-snapshot.js';
 
 const home = temporaryFolder('raftyard-host-snapshots-');
@@ -231,4 +234,16 @@ it('bounds a download, whatever size the host claims', async () => {
   const name = `${topology.hosts[0]?.name}:${file}`;
   await expect(downloadSnapshot(topology, name, {}, host)).rejects.toMatchObject({ code: 'io' });
   expect(asked).toBe(1);
+});
+
+it('reports the newest intact archive beside a damaged newest one', async () => {
+  const own = temporaryFolder('raftyard-damaged-newest-');
+  const contents = [await archiveOf(10, ['a']), await archiveOf(20, ['a']), 'damaged', 'damaged'];
+  for (const [day, content] of contents.entries())
+    writeFileSync(join(own, `2020-01-1${day}T03-00-00Z.snap`), content);
+  const { stdout } = await exec(['sh', '-c', snapshotFolderScript('"$1"'), 'sh', own]);
+  expect(parseSnapshotFolder(sections(stdout))?.archives).toMatchObject([
+    { file: '2020-01-13T03-00-00Z.snap', index: 0 },
+    { file: '2020-01-11T03-00-00Z.snap', index: 20 },
+  ]);
 });
