@@ -28,7 +28,7 @@ export function draftOf(topology: Topology, observed: Facts, options: PlanOption
   );
   const { nodes, ca } = withCaProgress(desired, facts, options.secrets);
   const rotate = options.secrets?.rotate === true && !mustKeepGossipKeys(facts, options.secrets);
-  const rollOut = rollOutOf(nodes, facts, rotate);
+  const rollOut = rollOutOf(nodes, facts, rotate, options.secrets?.digest);
   const lost = lostDatacenters(topology, observed, options.known);
   const startsEmpty = (name: string): boolean =>
     hasNoData(topology, observed, name) ||

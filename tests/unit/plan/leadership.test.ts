@@ -147,15 +147,18 @@ describe('without a leader', () => {
     ).toEqual([true, true, true]);
   });
 
-  it('an interrupted re-creation resumes', () => {
-    const found = facts(
-      off,
-      { container: { running: false, hasRaftData: true, name: 'consul02-before' } },
-      off,
-    );
-    const plan = planApply(newer, found);
-    expect(replaced(plan)).toEqual(['node2']);
-    expect(stepsOfKind(plan, 'container-start').map(({ node }) => node)).toEqual(['node1', 'node3']);
+  it.each([{ restart: 'no' }, { name: 'consul02-before' }])(
+    'an interrupted re-creation resumes: %o',
+    (left) => {
+      const found = facts(off, { container: { running: false, hasRaftData: true, ...left } }, off);
+      const plan = planApply(newer, found);
+      expect(replaced(plan)).toEqual(['node2']);
+      expect(stepsOfKind(plan, 'container-start').map(({ node }) => node)).toEqual(['node1', 'node3']);
+    },
+  );
+
+  it('a running agent without a restart policy is not stopped', () => {
+    expect(replaced(planApply(newer, facts({ ...lost, container: { restart: 'no' } })))).toEqual([]);
   });
 });
 

@@ -2,9 +2,10 @@
 
 import { describe, expect, it } from 'vitest';
 import { desiredNodes, renderSecrets, templateOf, withNextKey } from '../../../src/shared/desired/index.js';
+import { backupContainerName } from '../../../src/shared/desired/labels.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
-import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
+import type { ContainerFacts, Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, type PlanSecrets, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan, Step } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
@@ -22,6 +23,13 @@ import {
   stepsOfKind,
   VALUES,
 } from './secured.js';
+
+/** Returns the facts with the agent of docker02 stopped. */
+function stopped(facts: Facts, change: Partial<ContainerFacts> = {}): Facts {
+  const { agent: _agent, containers, ...rest } = facts['docker02'] as ReachableFacts;
+  const halted = containers.map((one) => ({ ...one, running: false, ...change }));
+  return { ...facts, docker02: { ...rest, containers: halted, listeners: [] } };
+}
 
 describe('a new cluster with encrypted gossip', () => {
   const plan = planApply(secured, bareFacts(secured), { secrets: KNOWN });
@@ -224,6 +232,34 @@ describe('enabling encryption on a running cluster', () => {
     expect(blockers(planApply(secured, silent, { secrets: KNOWN }))).toEqual(['everyone-needed']);
   });
 
+  it.each([
+    ['before it was renamed', { restart: 'no' }],
+    ['after it was renamed', { restart: 'no', name: backupContainerName('consul02') }],
+  ])('continues a re-creation that was interrupted %s', (_when, container) => {
+    const plan = planApply(secured, stopped(at([0, 1, 1], applied(secured)), container), { secrets: KNOWN });
+    expect(blockers(plan)).toEqual([]);
+    const own = plan.steps.filter(
+      ({ host, action }) => host === 'docker02' && action.kind.startsWith('container-'),
+    );
+    expect(own.map(({ action }) => action.kind)).toEqual([
+      'container-replace',
+      'container-restart',
+      'container-restart',
+    ]);
+  });
+
+  it('starts a stopped agent at the stage of its file, and never takes it back', () => {
+    const plan = planApply(secured, stopped(at([2, 3, 3], applied(secured))), { secrets: KNOWN });
+    expect(blockers(plan)).toEqual([]);
+    expect(stepsOfKind(plan, 'container-start')).toMatchObject([{ host: 'docker02' }]);
+    expect(stepsOfKind(plan, 'secret-file')).toMatchObject([{ host: 'docker01' }]);
+  });
+
+  it('waits for a stopped agent whose file shows no stage', () => {
+    const facts = stopped(at([1, 1, 1], applied(secured), { 'gossip-key': 'b3RoZXI=' }));
+    expect(blockers(planApply(secured, facts, { secrets: KNOWN }))).toContain('everyone-needed');
+  });
+
   it('cannot be silently undone', () => {
     const done = at([3, 3, 3], applied(secured));
     expect(blockers(planApply(plain, done))).toEqual(plain.hosts.map(() => 'gossip-off'));
@@ -232,6 +268,19 @@ describe('enabling encryption on a running cluster', () => {
 
 describe('rotating the key', () => {
   const done = at([3, 3, 3], applied(secured));
+
+  it('begins only after a stopped client has rejoined', () => {
+    const nodes = secured.datacenters
+      .flatMap((one) => one.nodes)
+      .map((node) => (node.host === 'docker02' ? { ...node, role: 'client' as const } : node));
+    const withClient = { ...secured, datacenters: [{ name: 'dc1', nodes }] };
+    const facts = stopped(at([3, 3, 3], applied(withClient)));
+    const plan = planApply(withClient, facts, { secrets: knowing(VALUES, true) });
+    expect(blockers(plan)).toEqual([]);
+    const awaited = before(plan, stepsOfKind(plan, 'keyring')[0] as Step);
+    expect(awaited).toContain('docker02/container-start/1');
+    expect(awaited).toContain(stepsOfKind(plan, 'members')[0]?.id);
+  });
 
   it('installs, activates, writes and removes keys in that order, and restarts nothing', () => {
     const plan = planApply(secured, done, { secrets: knowing(VALUES, true) });

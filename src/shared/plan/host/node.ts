@@ -188,6 +188,13 @@ function withOwnReasons(input: HostInput, existing: ContainerFacts | undefined, 
     : found;
 }
 
+/**
+ * Returns whether a recreation was interrupted after it had stopped the old container, which may not start with the new files. A recreation
+ * turns the restart policy off, stops the container, and renames it.
+ */
+const isHalfReplaced = (node: DesiredNode, { running, restart, name }: ContainerFacts): boolean =>
+  !running && (restart === 'no' || name === backupContainerName(node.container.name));
+
 /** Returns what is planned for a container: without a leader it is only started, unless a user typed the cluster's name. */
 function allowed(
   { node, facts }: HostInput,
@@ -198,8 +205,7 @@ function allowed(
   if (wanted.need !== 'replace' || existing === undefined) return wanted;
   if (options.leadership !== 'leaderless' || options.withoutLeader === node.clusterName) return wanted;
   if (hasLostAddress(node, facts, existing)) return wanted;
-  // An interrupted recreation continues: its agent is already stopped, and its container renamed.
-  if (!existing.running && existing.name === backupContainerName(node.container.name)) return wanted;
+  if (isHalfReplaced(node, existing)) return wanted;
   return { need: existing.running ? 'none' : 'start', why: [], held: wanted.why };
 }
 

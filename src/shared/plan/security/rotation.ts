@@ -2,7 +2,7 @@
 
 import { GOSSIP_KEY, GOSSIP_KEY_NEXT, templateOf, withNextKey } from '../../desired/index.js';
 import { type Message, msg } from '../../text/index.js';
-import type { PlanBuilder } from '../builder.js';
+import { lastSteps, type PlanBuilder } from '../builder.js';
 import { fileAt } from '../host/files.js';
 import type { NodeWork } from '../host/work.js';
 import { addSecretFile, type PlanSecrets } from './secrets.js';
@@ -48,6 +48,8 @@ export function addRotation(
     }
     return gate;
   };
+  // A stopped agent would miss the new key, unless it has rejoined by then.
+  const rejoined = works.some(({ need }) => need === 'start') ? lastSteps(builder) : [];
   const installed = keyring(
     'install',
     GOSSIP_KEY_NEXT,
@@ -56,7 +58,7 @@ export function addRotation(
       before: msg`one key`,
       after: msg`every agent accepts both keys`,
     },
-    needs,
+    [...new Set([...needs, ...rejoined])],
   );
   const used = keyring(
     'use',

@@ -3,10 +3,12 @@
  * stage in effect when its file was written.
  */
 
-import { type DesiredNode, LAST_STAGE, type Stage, type Stages } from '../../desired/index.js';
+import { type DesiredNode, LAST_STAGE, type Stage, type Stages, templateOf } from '../../desired/index.js';
 import type { SecurePart } from '../../topology/index.js';
 import type { KeptSettings } from '../../topology/kept-security.js';
-import type { AgentFacts, Facts, InForce } from '../facts.js';
+import type { AgentFacts, Facts, HostFacts, InForce } from '../facts.js';
+import { existingContainer, isOurs } from '../host/compare.js';
+import { digestAt } from '../host/files.js';
 import { restartDueOf } from './restart-due.js';
 
 type Reached = 0 | Stage;
@@ -39,7 +41,7 @@ export interface RollOut {
   readonly change: 'roll-out' | 'rotation' | 'none';
   /** Parts that have not reached their last stage on every agent. */
   readonly active: ReadonlySet<SecurePart>;
-  /** Stages that each running agent of ours has reached, by node name. */
+  /** Stages that each running agent of ours has reached, and with which a stopped one starts, by node name. */
   readonly now: ReadonlyMap<string, Reaches>;
 }
 
@@ -63,12 +65,45 @@ export function inForceBefore({ active, now }: RollOut, node: string, round: Sta
   );
 }
 
+type Digest = (template: string) => string | undefined;
+
+const STAGES = [1, 2, LAST_STAGE] as const;
+
+/** Returns every way to give each part a stage, the lowest first. */
+const combinationsOf = (parts: readonly SecurePart[]): [SecurePart, Stage][][] =>
+  parts.reduce<[SecurePart, Stage][][]>(
+    (known, part) => known.flatMap((others) => STAGES.map((stage) => [...others, [part, stage]])),
+    [[]],
+  );
+
+/**
+ * Returns the stages with which a stopped agent will start, as after an interrupted recreation: those of its secret file. Undefined if it
+ * runs, or has another file.
+ */
+function stagesAtStart(node: DesiredNode, found: HostFacts | undefined, digest: Digest): Reaches | undefined {
+  const { secret } = node;
+  if (secret === undefined || found?.reachable !== true) return undefined;
+  const existing = existingContainer(node, found);
+  const written = digestAt(found, secret.path);
+  if (existing === undefined || existing.running || !isOurs(existing, node) || written === undefined)
+    return undefined;
+  const stages = combinationsOf(secret.parts.map(({ part }) => part)).find(
+    (one) => digest(templateOf(secret, Object.fromEntries(one))) === written,
+  );
+  return stages && new Map(stages);
+}
+
 /**
  * Computes the rollout: parts below their last stage on any agent are active. All agents must then take part: one that misses a round is
  * cut off by the next.
  * @param rotate a new gossip key is to replace the current one
  */
-export function rollOutOf(nodes: readonly DesiredNode[], facts: Facts, rotate: boolean): RollOut {
+export function rollOutOf(
+  nodes: readonly DesiredNode[],
+  facts: Facts,
+  rotate: boolean,
+  digest?: Digest,
+): RollOut {
   const now = new Map<string, Reaches>();
   const active = new Set<SecurePart>();
   for (const { node, host, secret } of nodes) {
@@ -87,5 +122,11 @@ export function rollOutOf(nodes: readonly DesiredNode[], facts: Facts, rotate: b
     now.set(node, reaches);
     for (const [part, reached] of reaches) if (reached < LAST_STAGE) active.add(part);
   }
-  return { change: active.size > 0 ? 'roll-out' : rotate ? 'rotation' : 'none', active, now };
+  const change = active.size > 0 ? 'roll-out' : rotate ? 'rotation' : 'none';
+  if (change === 'none' || digest === undefined) return { change, active, now };
+  for (const node of nodes) {
+    const stages = stagesAtStart(node, facts[node.host], digest);
+    if (stages !== undefined) now.set(node.node, stages);
+  }
+  return { change, active, now };
 }
