@@ -10,7 +10,7 @@ import { issueKey } from './identity.js';
 import type { PlanIssue } from './types.js';
 
 /** An issue that the user saw. If it was read from a file, its message is in English, and it may be damaged. */
-type Reviewed = Omit<PlanIssue, 'message' | 'scope'> & {
+type Reviewed = Omit<PlanIssue, 'message' | 'hint' | 'scope'> & {
   readonly message?: unknown;
   readonly scope?: unknown;
 };

@@ -63,7 +63,8 @@ export const issueKey = ({
   host,
   node,
   address,
-}: Omit<PlanIssue, 'message' | 'scope'>): string => JSON.stringify([severity, code, host, node, address]);
+}: Omit<PlanIssue, 'message' | 'hint' | 'scope'>): string =>
+  JSON.stringify([severity, code, host, node, address]);
 
 export type Rewording = (text: string) => string;
 
