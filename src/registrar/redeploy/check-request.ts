@@ -20,8 +20,15 @@ export function requestCheck({ HTTP, Method = 'GET', Header = {} }: HttpCheck): 
   const request = HTTP.startsWith('https:') ? httpsRequest : httpRequest;
   const headers = Object.fromEntries(Object.entries(Header).map(([name, values]) => [name, values.join()]));
   return new Promise((resolve, reject) => {
-    // The request has no secret, and the registrar lacks the certificate authorities that the agent may trust.
-    const outgoing = request(HTTP, { method: Method, headers, agent: false, rejectUnauthorized: false });
+    const outgoing = request(HTTP, {
+      method: Method,
+      headers,
+      agent: false,
+      // The request has no secret, and the registrar lacks the certificate authorities that the agent may trust.
+      rejectUnauthorized: false,
+      // Like the agent, accept headers whose lines end without CR, as those of CGI programs often do.
+      insecureHTTPParser: true,
+    });
     // The socket's own timeout would begin again with each byte.
     const deadline = setTimeout(
       () => outgoing.destroy(new Error(`no response within ${RESPONSE_MS / 1000} s`)),

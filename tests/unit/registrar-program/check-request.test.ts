@@ -34,6 +34,11 @@ it('has the method and headers of the check, follows nothing, and reads no body'
   expect(requests).toEqual(['OPTIONS /up?a=1 HTTP/1.1\r\nHost: shop.example\r\nConnection: close\r\n\r\n']);
 });
 
+it('accepts lines that end without CR, as the agent does', async () => {
+  const { check } = await serving('HTTP/1.1 302 Found\nLocation: /login\n\n');
+  expect(await requestCheck(check)).toEqual({ status: 302, location: '/login' });
+});
+
 it('gives up after five seconds in all, although parts of the headers arrive', async () => {
   const { requests, check } = await serving('HTTP/1.1 200 OK\r\nA: b');
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
