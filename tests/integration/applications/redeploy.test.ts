@@ -1,135 +1,36 @@
 /** The program `redeploy` on a secured cluster, judged by a client that calls the service by name and never retries. */
-import { spawn } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import type { ClusterSecrets } from '../../../src/main/engine/index.js';
-import { preparePracticeHosts } from '../../../src/main/range/index.js';
-import { memoryStore } from '../../../src/main/store/secrets/memory.js';
-import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { registrarName } from '../../../src/shared/capabilities/registrar/desired/paths.js';
-import { MANAGEMENT_TOKEN } from '../../../src/shared/desired/index.js';
-import type { Topology } from '../../../src/shared/topology/types.js';
-import { Computer } from '../support/computer.js';
-import {
-  applyTo,
-  bareHosts,
-  CONSUL,
-  destroyAll,
-  onHost,
-  range,
-  rangeDocument,
-  reboot,
-  rootScript,
-  SHORT_TIMERS,
-} from '../support/range.js';
+import { reaches } from '../../../src/shared/values/index.js';
+import { applyTo, CONSUL, consulVersion, destroyAll, range, reboot } from '../support/range.js';
 import { underRequests } from '../support/redeploy.js';
-import { secretsIn } from '../support/secrets.js';
-import { ALL, changesLeft } from '../support/secured.js';
+import {
+  adviceIn,
+  computer,
+  consul,
+  dropSession,
+  eventually,
+  HOSTS,
+  jobCode,
+  listed,
+  on,
+  printed,
+  REDEPLOY,
+  redeploy,
+  secrets,
+  settled,
+  setUp,
+  started,
+  tearDown,
+  topology,
+  versions,
+} from '../support/redeploy-cluster.js';
+import { changesLeft } from '../support/secured.js';
 import { afterEarlierTests, more } from '../support/steps.js';
 
-const HOSTS = ['docker01', 'docker02', 'docker03'];
-const REDEPLOY = '/opt/consul/redeploy';
-
-/**
- * Arguments: the container, its port, its version, and further options of `docker run`. It needs a second to start, and closes its port as
- * soon as it is stopped. The version `broken` has no page, and `crash` exits.
- */
-const SHIP = `#!/bin/sh
-name=$1 port=$2 version=$3; shift 3
-case $version in
-  broken) start='mkdir /www' ;;
-  crash) start='exit 3' ;;
-  *) start="mkdir /www; echo $version >/www/index.html" ;;
-esac
-docker rm -f "$name" >/dev/null 2>&1
-docker run -d --name "$name" -p "$port:80" -l "SERVICE_NAME=\${name%-*}" -l "version=$version" \${CHECK--l SERVICE_CHECK_HTTP=/} "$@" \\
-  --entrypoint sh ${CONSUL} -c "sleep 1; $start; exec httpd -f -p 80 -h /www" >/dev/null
-`;
-
-const store = memoryStore();
-const computer = new Computer();
-let topology: Topology;
-let secrets: ClusterSecrets;
-
-const on = (host: string, script: string) => rootScript(topology, host, script);
-const eventually = <T>(value: () => Promise<T>) => expect.poll(value, { timeout: 90_000, interval: 300 });
-
-/** Runs a command as a user who is in the group `docker`, without sudo. */
-const asUser = (host: string, command: string) =>
-  onHost(topology, host, async (connection) => {
-    const { code, stdout, stderr } = await connection.exec(['su', 'deploy', '-c', `${command} 2>&1`], {
-      root: true,
-      timeoutMs: 240_000,
-    });
-    return { code, text: stdout + stderr };
-  });
-const redeploy = (host: string, args: string) => asUser(host, `${REDEPLOY} --wait 1 ${args}`);
-const versions = () =>
-  Promise.all(HOSTS.map((host) => on(host, `docker inspect -f '{{.Config.Labels.version}}' web`)));
-const consul = (host: string, path: string, options = '') =>
-  on(
-    host,
-    `curl -fsS ${options} -H 'X-Consul-Token: ${secrets.value(MANAGEMENT_TOKEN)}' '127.0.0.1:8500/v1/${path}'`,
-  );
-
-/** Returns the IDs of a service's entries in the catalog. */
-async function listed(query: string): Promise<string[]> {
-  const entries: { Service: { ID: string } }[] = JSON.parse(
-    await consul('docker01', `health/service/${query}`),
-  );
-  return entries.map(({ Service }) => Service.ID).sort();
-}
-
-const ALL_THREE = ['node1:web:80', 'node2:web:80', 'node3:web:80'];
-
-async function settled(): Promise<void> {
-  await eventually(() => listed('web')).toEqual(ALL_THREE);
-  await eventually(() => listed('web?passing')).toEqual(ALL_THREE);
-}
-
-/** Starts a redeploy on docker03 that outlives its SSH session, and waits until it has printed a text. Returns its process ID. */
-async function started(args: string, text: string): Promise<string> {
-  const id = await on('docker03', `setsid ${REDEPLOY} ${args} </dev/null >/tmp/redeploy.log 2>&1 & echo $!`);
-  await eventually(printed).toContain(text);
-  return id;
-}
-const printed = () => on('docker03', 'cat /tmp/redeploy.log');
-
-/** Returns the command with which a blocked run advises to end the turn. */
-const adviceIn = (text: string): string => /run "(kill [^"]+)"/.exec(text)?.[1] ?? 'false';
-
-beforeAll(async () => {
-  const three = await rangeDocument({ ...ALL, ...SHORT_TIMERS, registerContainers: {} });
-  topology = {
-    ...three,
-    datacenters: three.datacenters.map(({ name, nodes }) => ({
-      name,
-      nodes: nodes.map((node, index) => (index === 0 ? node : { ...node, role: 'client' as const })),
-    })),
-  };
-  await bareHosts(topology);
-  await preparePracticeHosts(topology);
-  secrets = await secretsIn(topology, store);
-  expect((await applyTo(topology, { secrets })).summary.failed).toEqual([]);
-  computer.write(topology);
-  const vault = await Vault.open(
-    join(computer.home, 'vault.json'),
-    readFileSync(computer.passphrase, 'utf8'),
-  );
-  await vault.write(Object.fromEntries(store.kept));
-  await Promise.all(
-    HOSTS.map(async (host) => {
-      await onHost(topology, host, (connection) => connection.writeFile('/usr/local/bin/ship', SHIP, 0o755));
-      await on(host, 'id deploy 2>/dev/null || useradd -G docker deploy');
-    }),
-  );
-}, 400_000);
-afterAll(async () => {
-  await Promise.all(HOSTS.map((host) => on(host, 'rm -f /usr/local/bin/ship; userdel -f deploy; true')));
-  await bareHosts(topology);
-}, 120_000);
+beforeAll(setUp, 400_000);
+afterAll(tearDown, 120_000);
 beforeEach(afterEarlierTests);
 
 it('ships a first release at once, and a second one in turns without losing a request', async () => {
@@ -144,6 +45,8 @@ it('ships a first release at once, and a second one in turns without losing a re
     for (const { code, text } of await Promise.all(HOSTS.map((host) => redeploy(host, `web ${turn}`)))) {
       expect(code, text).toBe(0);
       expect(text).toMatch(/web was replaced, and has the same image as before: \S+ \([0-9a-f]{12}\)/);
+      expect(text).toContain('The old container web was killed without "docker stop"');
+      expect(text).not.toContain('redirected');
       expect(text).not.toMatch(/[0-9a-f]{8}-[0-9a-f]{4}-/);
     }
   });
@@ -172,6 +75,28 @@ it('stops the waiting hosts after a broken release, and then ships its fix', asy
   });
   expect(new Set(outcomes)).toEqual(new Set(['new', 'fix']));
   expect(await versions()).toEqual(['fix', 'fix', 'fix']);
+  await settled();
+});
+
+it('warns that another host has answered the check of a release that only redirects', async () => {
+  const { code, text } = await redeploy('docker03', 'web ship web 8087 redirects');
+  expect(code, text).toBe(0);
+  expect(text).toContain(
+    `is redirected to ${range.hosts[0]?.address}:8087, so it did not test this container`,
+  );
+  expect(text).toContain('SERVICE_CHECK_HTTP_HOST');
+  expect(text).not.toContain('secret');
+});
+
+it.each(['-tt', '-T'])('finishes a release whose client of ssh %s is killed', async (terminal) => {
+  const command = `touch /tmp/begun; until rm /tmp/dropped; do sleep 0.2; done 2>/dev/null
+    docker stop -t 0 web && ship web 8087 after${terminal}`;
+  await dropSession(terminal, `${REDEPLOY} --wait 0 web sh -c '${command}'`, () =>
+    eventually(() => on('docker03', 'rm /tmp/begun 2>/dev/null && echo begun; true')).toBe('begun'),
+  );
+  await on('docker03', 'touch /tmp/dropped');
+  await eventually(jobCode).not.toBe('');
+  expect([await jobCode(), (await versions())[2]]).toEqual(['0', `after${terminal}`]);
   await settled();
 });
 
@@ -341,8 +266,39 @@ more.it.each(['', '--rm', '--restart always'])(
   },
 );
 
-more.it('does not believe an initial status', async () => {
-  const args = '--timeout 5 web ship web 8087 broken -l SERVICE_CHECK_INITIAL_STATUS=passing';
+more.it.each([
+  ['a server without a handler', 'plain', 'did not stop in time and was killed'],
+  ['a server that fails', 'ends-1', 'exited with code 1 when it was stopped'],
+  ['a server that ends by the signal', 'ends-143', undefined],
+  ['a server that succeeds', 'ends-0', undefined],
+])('judges the stop of %s', async (_server, version, fault) => {
+  expect((await redeploy('docker03', `web ship web 8087 ${version}`)).code).toBe(0);
+  const { code, text } = await redeploy('docker03', "web sh -c 'docker stop web && ship web 8087 fix'");
+  expect([code, /The old container web (.*), so/.exec(text)?.[1]]).toEqual([0, fault]);
+});
+
+more.it(
+  'advises a path if a check with a host is redirected, which fails it unless the agent is old',
+  async () => {
+    const args = '--timeout 10 web ship web 8087 redirects -l SERVICE_CHECK_HTTP_HOST=shop.example';
+    const { code, text } = await redeploy('docker03', args);
+    const followsRedirects = !reaches(consulVersion(), '1.11.5');
+    expect([code, text]).toEqual([
+      followsRedirects ? 0 : 1,
+      expect.stringContaining('a path that answers 200'),
+    ]);
+    expect((await redeploy('docker03', 'web ship web 8087 fix')).code).toBe(0);
+  },
+);
+
+more.it.each([
+  ['an initial status', '-l SERVICE_CHECK_INITIAL_STATUS=passing'],
+  [
+    'tolerated failures',
+    '-l SERVICE_CHECK_INITIAL_STATUS=passing -l SERVICE_CHECK_FAILURES_BEFORE_CRITICAL=10',
+  ],
+])('does not take %s for a pass', async (_what, labels) => {
+  const args = `--timeout 5 web ship web 8087 broken ${labels}`;
   expect((await redeploy('docker03', args)).code).toBe(1);
   expect((await redeploy('docker03', 'web ship web 8087 fix --restart always')).code).toBe(0);
 });
@@ -441,30 +397,18 @@ more.it('leaves the queue when it is killed there', async () => {
   await on('docker03', 'test ! -e /tmp/never');
 });
 
-more.it.each(['-tt', '-T'])('puts the instance back when a session of ssh %s drops', async (terminal) => {
-  const { sshPort, hostKey } = range.hosts[2] ?? {};
-  const known = join(computer.home, 'openssh_known_hosts');
-  writeFileSync(known, `[127.0.0.1]:${sshPort} ${hostKey}\n`);
-  const options = [
-    terminal,
-    '-i',
-    range.identity,
-    '-p',
-    String(sshPort),
-    '-o',
-    `UserKnownHostsFile=${known}`,
-  ];
-  const session = spawn('ssh', [...options, 'root@127.0.0.1', `${REDEPLOY} --wait 15 web true`], {
-    stdio: ['pipe', 'ignore', 'ignore'],
-  });
-  try {
-    await eventually(() => listed('web')).not.toContain('node3:web:80');
-  } finally {
-    session.kill('SIGKILL');
-  }
-  await settled();
-  expect((await redeploy('docker02', 'web true')).code).toBe(0);
-});
+more.it.each(['-tt', '-T'])(
+  'runs nothing if a session of ssh %s drops before the command',
+  async (terminal) => {
+    await dropSession(terminal, `${REDEPLOY} --wait 15 web touch /tmp/never`, () =>
+      eventually(() => listed('web')).not.toContain('node3:web:80'),
+    );
+    await eventually(jobCode).toMatch(/^[1-9]/);
+    await settled();
+    await on('docker03', 'test ! -e /tmp/never');
+    expect((await redeploy('docker02', 'web true')).code).toBe(0);
+  },
+);
 
 more.it('loses its lease while it is suspended, and then runs nothing', async () => {
   const id = await started('--wait 5 web touch /tmp/never', 'has left DNS');
