@@ -340,6 +340,38 @@ describe('the command line', () => {
     expect(code).toBe(0);
   });
 
+  it('suggests the label for a server that demands its host, and keeps its name through slow answers', async () => {
+    const server = `let isSlow = false;
+    process.on('SIGHUP', () => (isSlow = true));
+    require('http').createServer(({ headers }, page) => {
+      if (isSlow) console.log('slow');
+      else if (headers.host !== 'shop.example') page.writeHead(400).end();
+      else if (headers['x-forwarded-proto'] === 'https') page.end('ok');
+      else page.writeHead(301, { Location: 'https://' + headers.host }).end();
+    }).listen(8080)`;
+    const start = (name: string, port: number, ...checks: string[]) => {
+      const labels = ['HTTP=/', 'INTERVAL=1s', ...checks].map((label) => `-l SERVICE_CHECK_${label}`);
+      const options = `--name ${name} -p ${port}:8080 -l SERVICE_NAME=strict ${labels.join(' ')}`;
+      return on('docker02', `docker run -d --init ${options} ${REGISTRAR_IMAGE} node -e "${server}"`);
+    };
+    await start('bare', 8096);
+    await start('strict', 8097, 'HTTP_HOST=shop.example', 'FAILURES_BEFORE_CRITICAL=10', 'TIMEOUT=2s');
+    const instances = [`${addressOf('docker02')}:8097`];
+    await resolvesTo('strict', instances);
+    await expect
+      .poll(async () => (await lookup('strict')).text, { timeout: 60_000 })
+      .toMatch(/node2:bare:8080 on node2 fails its check.* SERVICE_CHECK_HTTP_HOST/);
+
+    // The agent has counted a request as failed when it sends the next one.
+    await on(
+      'docker02',
+      'docker kill -s HUP strict; until [ $(docker logs strict | wc -l) -ge 2 ]; do sleep 0.3; done',
+    );
+    expect(await resolved('strict')).toEqual(instances);
+    await on('docker02', 'docker rm -f bare strict');
+    await resolvesTo('strict', []);
+  }, 180_000);
+
   it('names the containers that a lookup misses, and the keys that turn on DNS for containers', async () => {
     await Promise.all([
       run('docker02', 'ports', '-p 8085:80 -p 8086:81 -l SERVICE_NAME=multi'),
