@@ -1,6 +1,7 @@
 /** Decides the content and timing of notifications: one per cluster at a time, with all changes since the last one. */
 import { cleaned } from '../../shared/clean.js';
 import { type Alert, keyOf } from '../../shared/live/alerts.js';
+import { qualifiedHealth } from '../../shared/live/application-health.js';
 import type { KnownCluster } from '../../shared/live/cluster-summary.js';
 import { foldedByName } from '../../shared/live/names/fold.js';
 import type { LiveProblem } from '../../shared/live/types.js';
@@ -20,11 +21,11 @@ export interface Notice {
 const without = (problems: readonly LiveProblem[], others: readonly LiveProblem[]): readonly LiveProblem[] =>
   problems.filter((one) => !others.some((other) => keyOf(other) === keyOf(one)));
 
-/** Drop problems that resolve before the notification is sent. */
+/** Drop problems that resolve before the notification is sent. A container that fails again is listed once. */
 const merged = (first: Alert, next: Alert): Alert => ({
   healthy: next.healthy,
   began: [
-    ...without(first.began, [...next.ended, ...(next.withdrawn ?? [])]),
+    ...without(first.began, [...next.began, ...next.ended, ...(next.withdrawn ?? [])]),
     ...without(next.began, first.ended),
   ],
   ended: [...without(first.ended, next.began), ...without(next.ended, first.began)],
@@ -33,9 +34,10 @@ const merged = (first: Alert, next: Alert): Alert => ({
 
 /** Returns the state for the title. An alert also counts the checks of applications, which do not make the cluster itself unhealthy. */
 function stateText({ healthy, unknown }: Alert, summary: KnownCluster['summary']): Text {
-  if (healthy) return msg`healthy`;
+  const qualified = qualifiedHealth(summary?.applications);
+  if (healthy) return qualified ?? msg`healthy`;
   if (unknown === true) return msg`health unknown`;
-  return summary?.healthy === true ? msg`healthy, with warnings` : msg`unhealthy`;
+  return summary?.healthy === true ? (qualified ?? msg`healthy, with warnings`) : msg`unhealthy`;
 }
 
 const urgencyOf = ({ code, severity }: LiveProblem): number =>

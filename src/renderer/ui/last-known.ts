@@ -1,4 +1,5 @@
 /** The last known state of a cluster that is not being watched. */
+import { caveatOf } from '../../shared/live/application-health.js';
 import type { Outline } from '../../shared/live/outline.js';
 import { serviceState } from '../../shared/live/service-health.js';
 import { ago, type Message, msg } from '../../shared/text/index.js';
@@ -16,10 +17,15 @@ const HEALTH: Readonly<Record<Outline['health'], Message>> = {
   unknown: msg`Health unknown when last seen`,
 };
 
-/** Returns the headline of a last known state. It is not healthy without qualification if a service was down. */
-export function lastHealth({ health, services }: Pick<Outline, 'health' | 'services'>): Message {
-  const hadOutage = health === 'healthy' && services.some((service) => serviceState(service) === 'down');
-  return hadOutage ? msg`Services down when last seen` : HEALTH[health];
+/** Returns the headline of a last known state. It is not just healthy if an application had failed, or was not read. */
+export function lastHealth(outline: Pick<Outline, 'health' | 'services' | 'applications'>): Message {
+  const { health, services, applications } = outline;
+  if (health !== 'healthy') return HEALTH[health];
+  const caveat = applications && caveatOf(applications);
+  if (caveat !== undefined) return msg`${caveat} when last seen`;
+  // An earlier version stored only the services.
+  const hadOutage = services.some((service) => serviceState(service) === 'down');
+  return hadOutage ? msg`Services down when last seen` : HEALTH.healthy;
 }
 
 /** Returns a function that formats the age of a timestamp, and renders again as time passes. */

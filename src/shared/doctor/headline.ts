@@ -1,11 +1,18 @@
 /** The cluster's health in a few words, for the top bar and the Overview. Pure. */
 
-import { serviceKey } from '../live/names/key.js';
+import {
+  type ApplicationHealth,
+  downParts,
+  failedParts,
+  failureParts,
+  NOT_READ,
+  servicesDownIn,
+} from '../live/application-health.js';
 import { isUnread } from '../live/outline.js';
 import { clusterPresence, hasMembers, type LastObservation } from '../live/presence.js';
 import { isHealthUnknown } from '../live/status.js';
 import type { LiveProblemCode } from '../live/types.js';
-import { type Message, msg, namesOr, plural, type Text } from '../text/index.js';
+import { type Message, msg, namesOr, type Text } from '../text/index.js';
 import type { ProblemRow, ProblemRows } from './overview.js';
 
 export interface Health {
@@ -37,23 +44,6 @@ const NOT_DEPLOYED: ReadonlySet<LiveProblemCode> = new Set([
   'node-missing',
   'stale',
 ]);
-
-/** What fails among the applications. */
-interface Failures {
-  readonly down: readonly Message[];
-  readonly crashed: readonly Message[];
-}
-
-/** A service that is down counts also if its row is that of its cause, such as a lost host. */
-function failuresOf(rows: readonly ProblemRow[], crashed: number): Failures {
-  const outages = rows.flatMap(({ problems }) => problems.filter(({ code }) => code === 'name-down'));
-  const down = new Set(outages.map(serviceKey)).size;
-  return {
-    down: down === 0 ? [] : [plural(down, msg`1 service down`, msg`${down} services down`)],
-    crashed:
-      crashed === 0 ? [] : [plural(crashed, msg`1 container failed`, msg`${crashed} containers failed`)],
-  };
-}
 
 /** Returns what is wrong in a few words, for an error that leaves the cluster with its leader and its members. */
 function errorHeadline({ code, problems: [first] }: ProblemRow, { machineOf }: HeadlineContext): Message {
@@ -99,8 +89,8 @@ function errorHeadline({ code, problems: [first] }: ProblemRow, { machineOf }: H
 }
 
 /**
- * Returns the cluster's most severe state; it is healthy only if *Problems* has no error. Pending changes and the health checks of
- * applications do not count, but services that are down are counted before it, and so are crashed containers beside it.
+ * Returns the cluster's most severe state; it is healthy only if *Problems* has no error. Pending changes do not count. Services that
+ * are down are counted before it, and failed containers beside it. It is never just healthy before the hosts' containers are read.
  */
 export function headlineOf(
   live: LastObservation & { readonly watching: boolean },
@@ -139,9 +129,16 @@ export function headlineOf(
   const asOf = say(msg`as of ${time(liveState.asOf)}`);
   if (liveState.connection?.identity?.match === 'other')
     return { tone: 'bad', text: say(msg`Different cluster`), asOf };
-  const { down, crashed } = failuresOf(problems, crashCount);
+  const unread = liveState.unreadContainers?.filter(({ node }) => !added.has(node)) ?? [];
+  const applications: ApplicationHealth = {
+    // A service that is down counts also if its row is that of its cause, such as a lost host.
+    servicesDown: servicesDownIn(problems.flatMap((row) => row.problems)),
+    failedContainers: crashCount,
+    failingInstances: liveState.failingInstances ?? 0,
+    isPartlyUnread: unread.length > 0,
+  };
+  const [down, crashed] = [downParts(applications), failedParts(applications)];
   const joined = (...parts: readonly Message[]): string => parts.map((part) => say(part)).join(' · ');
-  const [mainFailure] = [...down, ...crashed];
   const withFailures = (fault: Message, tone: Health['tone'] = 'warn'): Health => ({
     tone,
     text: joined(...down, fault, ...crashed),
@@ -172,13 +169,14 @@ export function headlineOf(
   const error = problems.find(({ severity, code }) => severity === 'error' && !UNREAD.has(code));
   if (error !== undefined) return withFailures(errorHeadline(error, context));
   if (liveState.problems.some(({ code }) => UNREAD.has(code))) return unknown;
-  if (mainFailure !== undefined)
-    return {
-      tone: 'warn',
-      text: joined(...down, ...crashed, msg`Consul is healthy`),
-      short: say(mainFailure),
-      asOf,
-    };
+  const besideConsul = (main: Message, ...others: readonly Message[]): Health => ({
+    tone: 'warn',
+    text: joined(main, ...others, msg`Consul is healthy`),
+    short: say(main),
+    asOf,
+  });
+  const [mainFailure, ...otherFailures] = failureParts(applications);
+  if (mainFailure !== undefined) return besideConsul(mainFailure, ...otherFailures);
   const hosts = liveState.problems.flatMap((problem) =>
     problem.code === 'host-unreachable' && !pending.includes(problem) ? [problem.host ?? ''] : [],
   );
@@ -186,6 +184,8 @@ export function headlineOf(
     const names = namesOr(hosts, msg`${hosts.length} hosts`);
     return { tone: 'warn', text: say(msg`Healthy · cannot reach ${names} over SSH`), asOf };
   }
+  if (unread.some(({ isPending }) => isPending)) return { tone: 'muted', text: say(msg`connecting…`) };
+  if (applications.isPartlyUnread) return besideConsul(NOT_READ);
   const only = leaders.length === 1 ? leaders[0] : undefined;
   const text = only == null ? say(msg`Healthy`) : say(msg`Healthy · leader ${machineOf(only)}`);
   return { tone: 'good', text, asOf };

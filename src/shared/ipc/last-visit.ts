@@ -9,6 +9,14 @@ const list = <T extends z.ZodType>(item: T) => z.array(item).max(100).readonly()
 const outlineSchema: z.ZodType<Outline> = z.object({
   at: z.iso.datetime(),
   health: z.enum(['healthy', 'degraded', 'no-leader', 'no-response', 'unknown']),
+  applications: z
+    .object({
+      servicesDown: count,
+      failedContainers: count,
+      failingInstances: count,
+      isPartlyUnread: z.boolean(),
+    })
+    .exactOptional(),
   datacenters: count,
   servers: count,
   clients: count,

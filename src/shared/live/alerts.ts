@@ -4,6 +4,7 @@ import { groupBy } from '../group-by.js';
 import type { Gap } from '../reading.js';
 import { english } from '../text/index.js';
 import { serviceKey } from './names/key.js';
+import { isRelapse, NewFailures } from './new-failures.js';
 import { isOfApplication } from './problems.js';
 import { isHealthUnknown } from './status.js';
 import type { LiveProblem, LiveProblemCode, LiveState } from './types.js';
@@ -26,8 +27,8 @@ export interface Alert {
 }
 
 /** Returns a problem's identity. It excludes the message, whose figures change while the problem persists. */
-export const keyOf = ({ code, datacenter, node, host, service, tags = [] }: LiveProblem): string =>
-  JSON.stringify([code, datacenter, node, host, service, ...tags]);
+export const keyOf = ({ code, datacenter, node, host, service, tags = [], container }: LiveProblem): string =>
+  JSON.stringify([code, datacenter, node, host, service, ...tags, ...(container ? [container.name] : [])]);
 
 /** Returns whether one of the problems is an error. */
 export const hasError = (problems: readonly LiveProblem[]): boolean =>
@@ -90,7 +91,8 @@ function unrepaired(
         (node === undefined ? host !== undefined && one.host === host : one.node === node),
     );
   const remainsAsNote = (old: LiveProblem): boolean =>
-    isOfApplication(old) && problems.some((current) => keyOf(current) === keyOf(old));
+    (isOfApplication(old) || old.container !== undefined) &&
+    problems.some((current) => keyOf(current) === keyOf(old));
   return ended.filter(
     (old) =>
       remainsAsNote(old) ||
@@ -109,6 +111,7 @@ export class Alerts {
   #owesHealth = true;
   #noted: ReadonlySet<string> = new Set();
   readonly #gone: LiveProblem[] = [];
+  readonly #failures = new NewFailures();
 
   /** @param reported unresolved problems that an earlier watch reported */
   constructor(reported: readonly LiveProblem[] = []) {
@@ -136,8 +139,18 @@ export class Alerts {
     names: Names = { gone: [], answers: () => undefined },
   ): Alert | null {
     this.#gone.push(...names.gone);
-    const problems = liveState.problems.filter(({ severity }) => severity !== 'note');
+    const all = this.#failures.withWarnings(liveState, (problem) => this.#reported.has(keyOf(problem)));
+    const problems = all.filter(({ severity }) => severity !== 'note');
     const present = groupBy(problems, keyOf);
+    const isNew = (key: string): boolean => {
+      const [told, now] = [this.#reported.get(key)?.[0], present.get(key)?.[0]];
+      if (told === undefined) return true;
+      return (
+        told.container !== undefined &&
+        now?.container !== undefined &&
+        isRelapse(told.container, now.container)
+      );
+    };
     const isOutOfSight = (problem: LiveProblem): boolean => {
       const despite = this.#seenDespite.get(keyOf(problem));
       // After a restart that is unknown, and only gaps that can end count.
@@ -150,7 +163,7 @@ export class Alerts {
     for (const key of this.#seenDespite.keys()) if (!this.#reported.has(key)) this.#seenDespite.delete(key);
     for (const [key, [first]] of present) this.#seenDespite.set(key, gapsOver(first));
     const differing = [
-      ...[...present.keys()].filter((key) => !this.#reported.has(key)),
+      ...[...present.keys()].filter(isNew),
       ...[...this.#reported].flatMap(([key, reported]) =>
         present.has(key) || reported.some((one) => isOutOfSight(one) || continues(one, problems))
           ? []
@@ -162,13 +175,15 @@ export class Alerts {
     const healthy = !hasError(problems) && liveState.datacenters.every(({ leader }) => leader !== null);
     const isDue = due.length > 0 || (this.#owesHealth && healthy && !hasError(this.reported));
     // A note must not announce a change of health that has not settled.
-    const notes = isDue || !this.unsettled ? this.#newNotes(liveState) : [];
+    const notes = isDue || !this.unsettled ? this.#newNotes(all) : [];
     if (!isDue && notes.length === 0) return null;
-    const ended = due.flatMap((key) => this.#reported.get(key) ?? []);
+    const ended = due.flatMap((key) => (present.has(key) ? [] : (this.#reported.get(key) ?? [])));
     const withdrawn = unrepaired(ended, liveState, names);
     for (const key of due) {
       this.#differs.delete(key);
-      if (!this.#reported.delete(key)) this.#reported.set(key, present.get(key) ?? []);
+      const began = present.get(key);
+      if (began === undefined) this.#reported.delete(key);
+      else this.#reported.set(key, began);
     }
     const failing = hasError(this.reported);
     this.#owesHealth = !healthy && !failing;
@@ -182,12 +197,13 @@ export class Alerts {
     };
   }
 
-  #newNotes({ problems }: LiveState): LiveProblem[] {
+  #newNotes(problems: readonly LiveProblem[]): LiveProblem[] {
     const notes = problems.flatMap((problem): LiveProblem[] => {
       // An outage that was reported earlier gets a note when it is reaped.
       if (problem.reaped && this.#reported.get(keyOf(problem))?.some(({ reaped }) => !reaped))
         return [{ ...problem, severity: 'note' }];
-      return problem.severity === 'note' && NOTED.has(problem.code) ? [problem] : [];
+      const runsAgain = problem.container?.running !== undefined;
+      return problem.severity === 'note' && NOTED.has(problem.code) && !runsAgain ? [problem] : [];
     });
     const known = this.#noted;
     this.#noted = new Set(notes.map(({ message }) => english(message)));

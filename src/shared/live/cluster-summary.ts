@@ -1,6 +1,7 @@
 /** Summary of a cluster for the cluster list. Pure. */
 
 import { type Message, msg, type Text } from '../text/index.js';
+import { type ApplicationHealth, applicationHealthOf, qualifiedHealth } from './application-health.js';
 import { foldedByName } from './names/fold.js';
 import { sparesConsul } from './problems.js';
 import { isHealthUnknown, statusOf } from './status.js';
@@ -11,6 +12,7 @@ export interface ClusterSummary {
   readonly healthy: boolean;
   /** Set if it is not healthy only because a part of it cannot be seen. */
   readonly unknown?: true;
+  readonly applications: ApplicationHealth;
   /** Problems, then warnings. */
   readonly findings: readonly Message[];
   readonly leaders: readonly string[];
@@ -56,6 +58,7 @@ export function summariseCluster(liveState: LiveState, savedAt: string | undefin
   return {
     healthy: problems.every(sparesConsul),
     ...(isHealthUnknown(liveState) ? { unknown: true } : {}),
+    applications: applicationHealthOf(liveState),
     findings: foldedByName([...problems, ...warnings]).map(({ message }) => message),
     leaders: datacenters.flatMap(({ leader }) => leader ?? []),
     alive: alive.map(({ name }) => name),
@@ -85,6 +88,8 @@ export function stateOf({ watch, summary, error }: KnownCluster): {
   if (summary === null) return { tone: 'muted', text: UNSEEN[watch] };
   if (summary.unknown === true) return { tone: 'warn', text: msg`health unknown` };
   if (!summary.healthy) return { tone: 'bad', text: msg`unhealthy` };
+  const qualified = qualifiedHealth(summary.applications);
+  if (qualified !== undefined) return { tone: 'warn', text: qualified };
   return summary.findings.length > 0
     ? { tone: 'warn', text: msg`healthy, with warnings` }
     : { tone: 'good', text: msg`healthy` };

@@ -120,6 +120,8 @@ export const evidence = z.object({
   needsDns: flag.exactOptional(),
   /** The document lets containers query the agents and the upstream servers directly, without a resolver. */
   lacksResolver: flag.exactOptional(),
+  /** The document registers containers, so the survey reads those of each node. */
+  hasRegistrars: flag.exactOptional(),
   /** Only for a cluster that is connected by address. */
   address: address.exactOptional(),
   datacenters: list(datacenter, 100),

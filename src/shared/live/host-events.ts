@@ -1,17 +1,51 @@
-/** Finds the events of what runs beside the agents: resolvers, registrars and labeled containers. Pure. */
+/** Finds the events of what runs beside the agents: resolvers, registrars and the containers of applications. Pure. */
 import { visibleIn } from '../reading.js';
+import { defined } from '../values/defined.js';
 import { type Evidence, lastKnown } from './evidence.js';
+import { type Failure, hasFailedAgain, isRelapse } from './new-failures.js';
 import { type Companion, FAILED_COMPANION } from './problems.js';
 import { RedeployEvents } from './redeploy-events.js';
-import type { HostSurvey } from './survey.js';
-import type { LiveEvent } from './types.js';
+import type { FailedContainer, HostSurvey } from './survey.js';
+import type { CrashedWorker, LiveEvent } from './types.js';
 
-type Draft = Pick<LiveEvent, 'kind' | 'service'>;
+type Draft = Pick<LiveEvent, 'kind' | 'service' | 'container'>;
+
+interface FailingContainer extends Failure {
+  readonly event: Draft;
+}
+
+/** Returns a host's containers that are red or amber with proof, by name. */
+function failingOn(labeled: readonly FailedContainer[], workers: readonly CrashedWorker[] = []) {
+  const failing = new Map<string, FailingContainer>();
+  for (const { name, kind, services, endedAt, restarting } of labeled) {
+    if (kind !== 'crash' && kind !== 'restarted') continue;
+    const event: Draft = { kind: 'service-crashed', service: services[0] ?? name };
+    failing.set(name, {
+      ...defined({ endedAt, restarting }),
+      ...(kind === 'restarted' && { running: kind }),
+      event,
+    });
+  }
+  for (const worker of workers) {
+    const kind = worker.running === 'unhealthy' ? 'worker-unhealthy' : 'worker-failed';
+    failing.set(worker.name, { ...worker, event: { kind, container: worker.name } });
+  }
+  return failing;
+}
+
+/** A failure as it was when it became known. */
+interface KnownFailure extends Failure {
+  readonly hasEvent: boolean;
+}
 
 /** Compares with the last successful reading, so that neither a failed read nor a new watch hides a change. */
 export class HostEvents {
   readonly redeploys = new RedeployEvents();
   readonly #known = new Map<string, { readonly at: number; readonly failing: readonly string[] }>();
+  readonly #failures = new Map<
+    string,
+    { readonly at: number; readonly byName: ReadonlyMap<string, KnownFailure> }
+  >();
 
   /** Returns the events since the last call. What is read for the first time has not changed. */
   next(evidence: Evidence, at: string): LiveEvent[] {
@@ -31,7 +65,7 @@ export class HostEvents {
           ...this.#ofCompanion('resolver', host, seen.standalone),
           // Only a host with a registrar has a reading of its containers.
           ...this.#ofCompanion('registrar', host, seen.failedContainers && seen.capabilities),
-          ...this.#ofCrashes(seen),
+          ...this.#ofContainers(seen),
         ].map((draft) => ({ at, datacenter, node, ...draft }));
       }),
     );
@@ -55,16 +89,22 @@ export class HostEvents {
     return failed === !fails ? [{ kind: `${companion}-${fails ? 'failed' : 'working'}` }] : [];
   }
 
-  #ofCrashes({ host, failedContainers: reading }: HostSurvey): Draft[] {
-    if (reading?.state !== 'complete') return [];
-    const crashed = reading.value.filter(({ kind }) => kind === 'crash');
-    const known = this.#replace(
-      `containers ${host}`,
-      reading.at,
-      crashed.map(({ name }) => name),
-    );
-    return crashed
-      .filter(({ name }) => known?.includes(name) === false)
-      .map(({ name, services: [service = name] }) => ({ kind: 'service-crashed', service }));
+  #ofContainers({ host, failedContainers: reading, crashedWorkers }: HostSurvey): Draft[] {
+    const before = this.#failures.get(host);
+    if (reading?.state !== 'complete' || reading.at < (before?.at ?? 0)) return [];
+    const events: Draft[] = [];
+    const byName = new Map<string, KnownFailure>();
+    for (const [name, now] of failingOn(reading.value, crashedWorkers)) {
+      const known = before?.byName.get(name);
+      const hasChanged = known === undefined || (known.hasEvent ? isRelapse : hasFailedAgain)(known, now);
+      const hasEvent = hasChanged && before !== undefined;
+      if (hasEvent) events.push(now.event);
+      byName.set(name, hasChanged ? { ...now, hasEvent } : known);
+    }
+    this.#failures.set(host, { at: reading.at, byName });
+    const isStillListed = (name: string): boolean =>
+      byName.has(name) || reading.value.some((one) => one.name === name && one.kind === 'exit');
+    const recovered = [...(before?.byName.keys() ?? [])].filter((name) => !isStillListed(name));
+    return [...events, ...recovered.map((container): Draft => ({ kind: 'container-recovered', container }))];
   }
 }

@@ -1,6 +1,7 @@
 /** The figures of a cluster that the Overview shows, and that the app stores as its last known state. Contains no secrets. Pure. */
 
 import { type Quorum, quorumOf } from '../values/index.js';
+import { type ApplicationHealth, applicationHealthOf } from './application-health.js';
 import { isStopped, isUndeployed } from './deployed.js';
 import { quorumAfterLosing } from './quorum.js';
 import { type ServiceAddress, serviceAddress } from './service-address.js';
@@ -37,6 +38,8 @@ export interface Outline {
   /** ISO 8601 */
   readonly at: string;
   readonly health: 'healthy' | 'degraded' | 'no-leader' | 'no-response' | 'unknown';
+  /** Absent in an outline that an earlier version stored. */
+  readonly applications?: ApplicationHealth;
   readonly datacenters: number;
   readonly servers: number;
   readonly clients: number;
@@ -163,6 +166,7 @@ export function outlineOf(liveState: LiveState, degraded: boolean): Outline | nu
   return {
     at: asOf,
     health: healthOf(liveState, deployed.length === 0 ? datacenters : deployed, degraded),
+    applications: applicationHealthOf(liveState),
     datacenters: datacenters.length,
     servers,
     clients: members.length - servers,

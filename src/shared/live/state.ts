@@ -1,4 +1,5 @@
 import { atOnce, type Steps } from '../steps.js';
+import { failingInstancesIn, unreadContainersIn } from './application-health.js';
 import { wanRtt } from './coordinates.js';
 import { datacenterSteps, serviceSteps } from './datacenter.js';
 import { type Evidence, lastKnown } from './evidence.js';
@@ -83,6 +84,8 @@ export function* liveStateSteps(
   );
   const verdicts = [...knownVerdicts(evidence).values()];
   const crashedWorkers = evidence.survey.hosts.flatMap((host) => host.crashedWorkers ?? []);
+  const unreadContainers = unreadContainersIn(evidence);
+  const failingInstances = failingInstancesIn(evidence, verdicts);
   const liveState: LiveState = {
     ...(connection === undefined ? {} : { connection }),
     cluster: evidence.name,
@@ -100,6 +103,8 @@ export function* liveStateSteps(
     ...(verdicts.length > 0 && { verdicts }),
     problems,
     ...(crashedWorkers.length > 0 && { crashedWorkers }),
+    ...(unreadContainers.length > 0 && { unreadContainers }),
+    ...(failingInstances > 0 && { failingInstances }),
     ...(domain !== undefined && { domain }),
     ...(optInHosts.length > 0 && { optInHosts }),
   };

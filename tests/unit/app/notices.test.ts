@@ -49,9 +49,14 @@ it('does not let a host inject markup', () => {
 });
 
 const critical = problem('check-critical', { datacenter: 'dc1', node: 'node1', service: 'web' }, msg`web`);
+const worker: LiveProblem = {
+  ...problem('worker-failed', { datacenter: 'dc1', node: 'node1' }, msg`mail`),
+  container: { id: 'a', name: 'mail', services: [] },
+};
 
 it.each<[string, LiveProblem[]]>([
   ['shop: healthy, with warnings', [critical]],
+  ['shop: 1 container failed · Consul is healthy', [critical, worker]],
   ['shop: unhealthy', [critical, failed('node2')]],
 ])('has the title %j, while the alert for scripts is not healthy', (expected, problems) => {
   const liveState = { ...liveStateOf(healthy()), problems };

@@ -18,3 +18,18 @@ it.each([
   };
   expect(english(lastHealth({ health, services: [payments] }))).toBe(text);
 });
+
+it.each([
+  [{}, 'Healthy when last seen'],
+  [{ failedContainers: 3 }, '3 containers failed when last seen'],
+  [{ isPartlyUnread: true }, 'Containers not read when last seen'],
+])('describes a healthy cluster whose applications had %j', (found, text) => {
+  const applications = {
+    servicesDown: 0,
+    failedContainers: 0,
+    failingInstances: 0,
+    isPartlyUnread: false,
+    ...found,
+  };
+  expect(english(lastHealth({ health: 'healthy', services: [], applications }))).toBe(text);
+});

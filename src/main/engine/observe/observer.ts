@@ -81,6 +81,7 @@ function unreadEvidence({ topology, routes, hosts, address, token }: ClusterAcce
     managesDns: topology.secure.acl && topology.keptSecurity?.anonymousAccess !== true,
     ...(topology.dns !== undefined && { needsDns: true }),
     ...(topology.dns?.containers === true && topology.dns.resolver !== true && { lacksResolver: true }),
+    ...(topology.registerContainers !== undefined && { hasRegistrars: true }),
     ...(address && { address: { url: address.url, agent: PENDING, datacenters: PENDING } }),
     datacenters: topology.datacenters.map(({ name, nodes }) =>
       unreadDatacenter(

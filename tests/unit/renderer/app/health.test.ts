@@ -9,7 +9,7 @@ import {
   summariseCluster,
 } from '../../../../src/shared/live/index.js';
 import { outlineOf } from '../../../../src/shared/live/outline.js';
-import type { FailedContainer } from '../../../../src/shared/live/survey.js';
+import type { FailedContainer, HostSurvey } from '../../../../src/shared/live/survey.js';
 import { complete } from '../../../../src/shared/reading.js';
 import { english, msg } from '../../../../src/shared/text/index.js';
 import {
@@ -98,6 +98,37 @@ describe('crashed containers', () => {
   it('are counted, also as workers, and as replicas of a service that answers', () => {
     expect(textOf(withWeb([replica]))).toBe('1 container failed · Consul is healthy');
     expect(textOf(withWeb([replica], [worker]))).toBe('2 containers failed · Consul is healthy');
+  });
+
+  it('may exist until every host has been read', () => {
+    const after = (failedContainers: HostSurvey['failedContainers']): string => {
+      const hosts = ['node1', 'node2', 'node3', 'node4'].map((node) =>
+        hostSurvey(node, { failedContainers: node === 'node2' ? failedContainers : complete([]) }),
+      );
+      return textOf(liveStateOf(withSurvey({ ...healthy(), hasRegistrars: true }, { hosts })));
+    };
+    expect([undefined, failed('timeout'), complete([])].map(after)).toEqual([
+      'connecting…',
+      'Containers not read · Consul is healthy',
+      'Healthy · leader node1',
+    ]);
+  });
+
+  it('include a replica that fails its check', () => {
+    const check = {
+      node: 'node2',
+      id: 'http',
+      name: 'http',
+      output: 'refused',
+      service: 'web',
+      serviceId: 'web',
+    };
+    const seen = withReadings(healthy(), {
+      instances: complete([replica, { ...replica, node: 'node1' }]),
+      checks: complete([{ ...check, status: 'critical' }]),
+    });
+    const hosts = [hostSurvey('node2', { startedInstances: [{ id: 'web', service: 'web', at: 1 }] })];
+    expect(textOf(liveStateOf(withSurvey(seen, { hosts })))).toBe('1 instance failing · Consul is healthy');
   });
 
   it('follow the services that are down, which also precede a fault of the cluster', () => {

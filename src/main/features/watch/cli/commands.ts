@@ -7,9 +7,10 @@ import PQueue from 'p-queue';
 import { toEnvelope } from '../../../../shared/errors.js';
 import { toJson } from '../../../../shared/json.js';
 import { keyOf } from '../../../../shared/live/alerts.js';
+import { qualifiedHealth } from '../../../../shared/live/application-health.js';
 import { type Alert, hasError, type LiveProblem } from '../../../../shared/live/index.js';
 import { foldedByName } from '../../../../shared/live/names/fold.js';
-import { msg } from '../../../../shared/text/index.js';
+import { type Message, msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { App } from '../../../cli/app.js';
 import { loadTopology } from '../../../cli/documents.js';
@@ -40,11 +41,13 @@ const MAX_SUMMARY = 4000;
 
 const TITLES = { error: msg`problem:`, warning: msg`warning:`, note: msg`note:` };
 
+/** @param qualified the words that replace "healthy" */
 const linesOf = (
   { cluster, healthy, unknown, began, ended, withdrawn = [], notes = [] }: Change,
+  qualified: Message | undefined,
   style: Style,
 ): string[] => [
-  `${style.say(cluster)}: ${healthText(healthy, unknown === true, style)}`,
+  `${style.say(cluster)}: ${healthy && qualified ? style('yellow', qualified) : healthText(healthy, unknown === true, style)}`,
   ...foldedByName([...began, ...notes]).flatMap((one) => [
     `  ${style(one.severity === 'error' ? 'red' : 'yellow', TITLES[one.severity])} ${style.say(one.message)}`,
     ...adviceLines(one, style),
@@ -75,7 +78,7 @@ function mutesReader(app: App, file: string, topology: Topology): () => Promise<
 }
 
 /** Runs the user's command. The change description comes from hosts and documents, so it is never interpolated into the command. */
-async function runCommand(app: App, command: string, change: Change): Promise<void> {
+async function runCommand(app: App, command: string, change: Change, summary: string): Promise<void> {
   try {
     const child = spawn(command, {
       shell: true,
@@ -89,7 +92,7 @@ async function runCommand(app: App, command: string, change: Change): Promise<vo
         RAFTYARD_FILE: change.file,
         RAFTYARD_CLUSTER: change.cluster,
         RAFTYARD_HEALTHY: String(change.healthy),
-        RAFTYARD_SUMMARY: linesOf(change, styleIn(app.language, false)).join('\n').slice(0, MAX_SUMMARY),
+        RAFTYARD_SUMMARY: summary.slice(0, MAX_SUMMARY),
       },
     });
     // The command need not read it.
@@ -117,8 +120,8 @@ export async function watch(
   const signal = AbortSignal.any([app.signal, over.signal]);
   const commands = new PQueue({ concurrency: 1 });
   const wasHealthy = new Map<string, boolean>();
-  const emit = (change: Change, gaps: readonly string[]): void => {
-    const [first, ...more] = [...linesOf(change, app.style), ...gaps.map((line) => `  ${line}`)];
+  const emit = (change: Change, qualified: Message | undefined, gaps: readonly string[]): void => {
+    const [first, ...more] = [...linesOf(change, qualified, app.style), ...gaps.map((line) => `  ${line}`)];
     if (app.json) app.event(change);
     else
       for (const line of [`${app.style('dim', `${change.at.slice(0, 19)}Z`)} ${first}`, ...more])
@@ -129,21 +132,30 @@ export async function watch(
       began.length + ended.length + withdrawn.length === 0 &&
       wasHealthy.get(file) === healthy;
     wasHealthy.set(file, healthy);
-    if (onChange !== undefined && !isOnlyNotes) void commands.add(() => runCommand(app, onChange, change));
+    const summary = linesOf(change, qualified, styleIn(app.language, false)).join('\n');
+    if (onChange !== undefined && !isOnlyNotes)
+      void commands.add(() => runCommand(app, onChange, change, summary));
     if (untilProblem === true && hasError(began)) over.abort();
   };
   const watches = documents.map(({ file, topology }) => {
     let open: readonly LiveProblem[] = [];
+    let qualified: Message | undefined;
     const onAlert = (alert: Alert, current: readonly LiveProblem[]): void => {
       const ended = new Set([...alert.ended, ...(alert.withdrawn ?? [])].map(keyOf));
       open = [...open.filter((one) => !ended.has(keyOf(one))), ...alert.began];
       const began = alert.began.map(adviser(file, topology, open));
       emit(
         { type: 'change', at: new Date().toISOString(), file, cluster: topology.name, ...alert, began },
+        qualified,
         notCheckedLines(current, app.style, app.options.verbose === true),
       );
     };
-    return watchProblems(cluster, topology, onAlert, signal, { readMutes: mutesReader(app, file, topology) });
+    return watchProblems(cluster, topology, onAlert, signal, {
+      readMutes: mutesReader(app, file, topology),
+      onSummary: ({ applications }) => {
+        qualified = qualifiedHealth(applications);
+      },
+    });
   });
   try {
     return await Promise.race(watches);

@@ -1,0 +1,113 @@
+/** What a watcher tells of a container that goes through several states. */
+import { expect, it } from 'vitest';
+import type { Evidence } from '../../../src/shared/live/evidence.js';
+import { HostEvents } from '../../../src/shared/live/host-events.js';
+import { Alerts, type LiveProblem } from '../../../src/shared/live/index.js';
+import type { Failure } from '../../../src/shared/live/new-failures.js';
+import { gapsOver } from '../../../src/shared/live/rules/index.js';
+import type { FailedContainer, HostSurvey } from '../../../src/shared/live/survey.js';
+import { complete } from '../../../src/shared/reading.js';
+import { msg } from '../../../src/shared/text/index.js';
+import { failed, healthy, hostSurvey, liveStateOf, withReadings, withSurvey } from './fixture.js';
+
+const REPLICA = { service: 'web', id: 'web', node: 'node2', address: '192.0.2.2', port: 80, tags: [] };
+const BASE = { ...withReadings(healthy(), { instances: complete([REPLICA]) }), hasRegistrars: true };
+
+const onHost = (readings: Partial<HostSurvey>): Evidence =>
+  withSurvey(BASE, { hosts: [hostSurvey('node1', { failedContainers: complete([], 1), ...readings })] });
+
+const MAIL = { datacenter: 'dc1', node: 'node1', group: 'mail' };
+const workers = (...failures: Failure[]): Evidence =>
+  onHost({
+    crashedWorkers: failures.map((failure, index) => ({
+      ...MAIL,
+      id: `${index}`,
+      name: `mail-${index}`,
+      ...failure,
+    })),
+  });
+const FINE = workers();
+const UNREAD = onHost({ failedContainers: failed('timeout') });
+const UNHEALTHY = workers({ running: 'unhealthy' });
+const dead = (endedAt: number) => workers({ endedAt });
+const loops = (endedAt: number) => workers({ endedAt, restarting: true });
+const amber = (endedAt: number) => workers({ endedAt, running: 'restarted' });
+const muted = (seen: Evidence): Evidence => ({
+  ...seen,
+  mutes: [{ code: 'worker-failed', service: 'mail' }],
+});
+
+const WEB = { id: 'a', name: 'web-1', message: msg`crashed`, services: ['web'] };
+const replica = (kind: FailedContainer['kind'], endedAt: number, more: Partial<FailedContainer> = {}) =>
+  onHost({ failedContainers: complete([{ ...WEB, kind, endedAt, instances: ['web'], ...more }], 1) });
+const replicaLoops = (endedAt: number) => replica('crash', endedAt, { restarting: true });
+
+/** Returns what is told at each reading, which lasts until it has settled. */
+function told(readings: readonly Evidence[], alerts = new Alerts()): string[] {
+  return readings.map((seen, index) => {
+    const liveState = liveStateOf(seen);
+    const gaps = gapsOver(seen, liveState.datacenters);
+    const all = [0, 6000].flatMap((ms) => alerts.next(liveState, index * 60_000 + ms, gaps) ?? []);
+    expect(all.every(({ healthy }) => healthy)).toBe(true);
+    const kinds = ['began', 'ended', 'withdrawn'] as const;
+    const isOfContainer = ({ container }: LiveProblem): boolean => container !== undefined;
+    return kinds.filter((kind) => all.some((alert) => alert[kind]?.some(isOfContainer))).join() || '-';
+  });
+}
+
+function recorded(readings: readonly Evidence[]): string[] {
+  const events = new HostEvents();
+  return readings.flatMap((seen) => events.next(seen, '').map(({ kind }) => kind));
+}
+
+const [FAILED, RECOVERED] = ['worker-failed', 'container-recovered'];
+
+it.each<[string, Evidence[], string, string[]]>([
+  ['a crash', [FINE, dead(1), dead(1), amber(1), FINE], '- began - - ended', [FAILED, RECOVERED]],
+  ['a failed HEALTHCHECK', [FINE, UNHEALTHY, FINE], '- began ended', ['worker-unhealthy', RECOVERED]],
+  [
+    'a loop',
+    [FINE, amber(1), loops(2), amber(3), loops(4), FINE],
+    '- began - - - ended',
+    [FAILED, RECOVERED],
+  ],
+  [
+    'a crash after a start',
+    [FINE, dead(1), amber(1), dead(2), dead(2)],
+    '- began - began -',
+    [FAILED, FAILED],
+  ],
+  [
+    'a second replica',
+    [FINE, dead(1), workers({ endedAt: 1 }, { endedAt: 2 })],
+    '- began began',
+    [FAILED, FAILED],
+  ],
+  ['a crash beside failed reads', [FINE, UNREAD, dead(1), UNREAD, dead(1)], '- - began - -', [FAILED]],
+  ['an earlier crash', [UNREAD, dead(1), amber(1), FINE], '- - - -', [RECOVERED]],
+  ['an earlier loop', [loops(1), amber(2), loops(3)], '- - -', []],
+  ['a crash after an earlier one', [amber(1), amber(1), amber(2), amber(3)], '- - began -', [FAILED]],
+  ['a muted crash', [muted(FINE), muted(dead(1))], '- -', [FAILED]],
+  ['a crash that is then muted', [FINE, dead(1), muted(dead(1))], '- began withdrawn', [FAILED]],
+  [
+    'the loop of a labeled replica',
+    [FINE, replicaLoops(1), replica('restarted', 1), replicaLoops(2), FINE],
+    '- began - - ended',
+    ['service-crashed', RECOVERED],
+  ],
+  [
+    'a replica that Docker restarted at once',
+    [FINE, replica('restarted', 1)],
+    '- began',
+    ['service-crashed'],
+  ],
+])('tells of %s', (_, readings, alerts, events) => {
+  expect([told(readings).join(' '), recorded(readings)]).toEqual([alerts, events]);
+});
+
+it('keeps a warning open after a restart of the app', () => {
+  const before = new Alerts();
+  told([FINE, dead(1)], before);
+  expect(before.reported).toMatchObject([{ code: 'worker-failed', severity: 'warning' }]);
+  expect(told([dead(1), FINE], new Alerts(before.reported))).toEqual(['-', 'ended']);
+});
