@@ -42,6 +42,12 @@ async function define(topology: Topology, change: Change, imageArchive?: string)
 }
 
 export class ClusterOperations extends ClusterSession {
+  #runningOperations = 0;
+
+  get isChanging(): boolean {
+    return this.#runningOperations > 0;
+  }
+
   /** Returns operations with connections and questions of their own, and the same secret store. */
   withPrompts(prompts: Pick<Caller, 'prompts' | 'confirmName'>): ClusterOperations {
     return new ClusterOperations({ ...this.caller, ...prompts }, undefined, this.secrets);
@@ -55,7 +61,7 @@ export class ClusterOperations extends ClusterSession {
     options: RunOptions,
   ): Promise<ResultOf<Name>> {
     const load = OPERATIONS[name] as Definer<Operation<unknown, ResultOf<Name>>>;
-    return await runOperation(this, topology, (await load()).define(topology, request), options);
+    return await this.#runOperation(topology, (await load()).define(topology, request), options);
   }
 
   /**
@@ -186,7 +192,20 @@ export class ClusterOperations extends ClusterSession {
         remaining && ((site) => remaining((limited) => inspectHosts({}, site, limited), site.secrets)),
       ...run,
     });
-    return await runOperation(this, topology, operation, options);
+    return await this.#runOperation(topology, operation, options);
+  }
+
+  async #runOperation<Prepared, Result>(
+    topology: Topology,
+    operation: Operation<Prepared, Result>,
+    options: RunOptions,
+  ): Promise<Result> {
+    this.#runningOperations += 1;
+    try {
+      return await runOperation(this, topology, operation, options);
+    } finally {
+      this.#runningOperations -= 1;
+    }
   }
 
   /** A plan that is blocked creates no secrets. The runner refuses it before anything is changed. */

@@ -79,7 +79,10 @@ export function useRead<T>(
   return {
     data: query.data?.data,
     error: query.data?.error ?? (query.error === null ? null : toEnvelope(query.error)),
-    loading: query.isFetching,
+    // React Query renders again for what has been accessed, so each poll would otherwise render twice without a change.
+    get loading(): boolean {
+      return query.isFetching;
+    },
     /** Whether the response belongs to the previous key. */
     previous: query.isPlaceholderData,
     /** Reads again, discarding a request that is still running. */

@@ -55,6 +55,8 @@ export interface Events {
   /** The result of the low-rate watch, which replaces the live one while another tab is shown; null if it has failed. */
   'live:background': { readonly liveState: LiveState } | null;
   'live:metrics': readonly (readonly [node: string, NodeMetrics])[];
+  /** Docker's list of a host's containers has changed. */
+  'live:containers-changed': { readonly host: string };
   'live:events': readonly LiveEvent[];
   /** The period in which repairs may change a cluster has ended. */
   'doctor:forbidden': undefined;

@@ -121,7 +121,7 @@ describe('a listing that the live view cannot read', () => {
       );
     const end = new AbortController();
     respond = (response) => response.writeHead(500).end('broken');
-    const reading = readFrom(observer, source, end.signal);
+    const reading = readFrom(observer, source, end.signal, () => undefined);
     try {
       await expect
         .poll(output, { timeout: 10_000 })

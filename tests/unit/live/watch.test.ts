@@ -1,12 +1,15 @@
 /** The watch's decisions: what to query next, which server to read, and when to give up. */
 
-import { describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { Indexed, Wait } from '../../../src/main/consul/client.js';
+import { openCluster } from '../../../src/main/engine/access/index.js';
 import { containerOf, containerReader, containerState } from '../../../src/main/engine/observe/containers.js';
 import { HostLink } from '../../../src/main/engine/observe/link.js';
+import { Observer } from '../../../src/main/engine/observe/observer.js';
 import { follow, nextIndex } from '../../../src/main/features/watch/blocking.js';
-import { chooseReader, leaderPollMs } from '../../../src/main/features/watch/datacenter.js';
+import { chooseReader, DatacenterWatch, leaderPollMs } from '../../../src/main/features/watch/datacenter.js';
 import { backoffMs, jitter, Poller } from '../../../src/main/features/watch/poller.js';
+import { Pulses } from '../../../src/main/features/watch/pulses.js';
 import type { HostConnection, HostConnector } from '../../../src/main/host/types.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { PENDING, type ServerView } from '../../../src/shared/live/evidence.js';
@@ -135,7 +138,7 @@ describe('the server to read from', () => {
   it('is polled faster only while it reports a leader that just stopped responding', () => {
     const addresses = new Map(['a', 'b', 'c'].map((node, index) => [node, `10.0.0.${index + 1}`]));
     const silent = { leader: failed('gone'), answeredAt: 100_000 };
-    const pause = (servers: ServerView[], now = 101_000) => leaderPollMs(servers, 'b', addresses, now);
+    const pause = (servers: ServerView[], now = 101_000) => leaderPollMs(servers, 'b', addresses, now, 150);
     const usual = pause([view('a'), view('b')]);
     expect(pause([view('a', silent), view('b')])).toBeLessThan(usual / 4);
     expect(pause([view('a', silent), view('b')], 160_000)).toBe(usual);
@@ -150,6 +153,58 @@ describe('the server to read from', () => {
       chooseReader([leader, view('b', { self: complete({ stats: { lastContactMs: 12 } }) })], null, 0),
     ).toBe('b');
     expect(chooseReader([leader], null, 0)).toBe('a');
+  });
+});
+
+describe('an idle cluster', () => {
+  const { signal } = new AbortController();
+  const newObserver = () => new Observer(openCluster(threeServers(), { connector: {} as HostConnector }));
+  const setClock = (ms: number) => vi.spyOn(performance, 'now').mockReturnValue(ms);
+  afterEach(() => vi.restoreAllMocks());
+
+  it('is asked for its leader quickly only after an event, and during a change', async () => {
+    const observer = newObserver();
+    const run = vi.spyOn(Poller.prototype, 'run').mockResolvedValue();
+    let isChanging = false;
+    const watch = new DatacenterWatch(
+      observer,
+      'dc1',
+      () => undefined,
+      () => isChanging,
+    );
+    await watch.run(signal);
+    const [leaderPoller] = run.mock.contexts as Poller[];
+    const pauseAt = (ms: number, leader: string) => {
+      setClock(ms);
+      vi.spyOn(observer, 'read').mockResolvedValue(complete(leader));
+      return leaderPoller?.ask(signal);
+    };
+    const [old, next] = ['10.0.0.1:8300', '10.0.0.2:8300'];
+    expect([await pauseAt(0, old), await pauseAt(60_000, old)]).toEqual([150, 1500]);
+
+    const kick = vi.spyOn(Poller.prototype, 'kick');
+    expect([await pauseAt(61_000, ''), await pauseAt(65_000, next)]).toEqual([150, 150]);
+    expect(new Set(kick.mock.contexts).size).toBeGreaterThanOrEqual(9);
+    expect(await pauseAt(120_000, next)).toBe(1500);
+
+    isChanging = true;
+    expect(await pauseAt(180_000, next)).toBe(150);
+  });
+
+  it('has its containers read again only after a change, and at most every ten seconds', async () => {
+    const notify = vi.fn();
+    const pulses = new Pulses(newObserver(), notify);
+    const noticesAt = async (seconds: number, Status: string) => {
+      setClock(seconds * 1000);
+      const docker = async () => ({ listContainers: async () => [{ Id: 'a', State: 'running', Status }] });
+      await pulses.list({ host: { name: 'docker01' }, docker } as unknown as HostConnection);
+      return notify.mock.calls.length;
+    };
+    expect(await noticesAt(0, 'Up 2 minutes (healthy)')).toBe(1);
+    expect(await noticesAt(60, 'Up 3 minutes (healthy)')).toBe(1);
+    expect(await noticesAt(62, 'Up 3 minutes (unhealthy)')).toBe(2);
+    expect(await noticesAt(64, 'Up 1 second (unhealthy)')).toBe(2);
+    expect(await noticesAt(72, 'Up 9 seconds (unhealthy)')).toBe(3);
   });
 });
 

@@ -10,6 +10,12 @@ import type { HostConnection } from '../../host/types.js';
 /** A late answer only starts the health check, which waits longer. */
 const TIMEOUT_MS = 1000;
 
+/** Each query opens an SSH channel. A resolver that has ended still shows in the next list of containers. */
+const ANSWER_HOLDS_MS = 10_000;
+
+/** When each connection's resolver last answered. */
+const answeredAt = new WeakMap<HostConnection, number>();
+
 /** The connections that forbid forwarding. Their hosts would log every attempt. */
 const forbidding = new WeakSet<HostConnection>();
 
@@ -20,7 +26,9 @@ export async function resolverPulse(
 ): Promise<string> {
   if (!listed.some(({ Labels, State }) => Labels?.[RESOLVER_LABEL] === id && State === 'running'))
     return 'stopped';
-  if (forbidding.has(connection)) return 'running';
+  const hasJustAnswered =
+    performance.now() - (answeredAt.get(connection) ?? Number.NEGATIVE_INFINITY) < ANSWER_HOLDS_MS;
+  if (hasJustAnswered || forbidding.has(connection)) return 'running';
   try {
     await askDns(
       connection,
@@ -29,6 +37,7 @@ export async function resolverPulse(
       'A',
       AbortSignal.timeout(TIMEOUT_MS),
     );
+    answeredAt.set(connection, performance.now());
   } catch (error) {
     if (toEnvelope(error).code !== 'forwarding-refused') return 'silent';
     forbidding.add(connection);

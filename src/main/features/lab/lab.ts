@@ -136,7 +136,7 @@ ${topology.firewall === 'leave' ? '' : 'systemctl enable --now firewalld'}`;
     handlers: WatchHandlers & { onLine(node: string, line: LogLine): void },
   ): Promise<void> {
     await this.twin.operations.connections.use(topology, signal, async (context) => {
-      const watch = watchCluster(topology, context, handlers);
+      const watch = watchCluster(topology, context, handlers, { expectsEvents: () => true });
       await Promise.all(
         allNodes(topology).map(({ node: { name } }) =>
           agentLogs(topology, name, context, {

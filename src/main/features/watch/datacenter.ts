@@ -6,14 +6,14 @@ import { visibleIn } from '../../../shared/reading.js';
 import { addressOf, canonicalAddress } from '../../../shared/values/index.js';
 import { readAutopilot, readPermissions, selectReader } from '../../engine/observe/datacenter.js';
 import type { Observer, Source } from '../../engine/observe/observer.js';
+import { CALM, Pace, pausesOf } from './pace.js';
 import { Poller } from './poller.js';
 import { readFrom } from './reader.js';
-import { BACKOFF, paceOf, ServerWatch } from './server.js';
+import { BACKOFF, ServerWatch } from './server.js';
 
 /** Further servers are polled less often. */
 const QUICK_SERVERS = 5;
-const QUICK_MS = 150;
-const SLOW_MS = 1000;
+const RETRY_MS = 150;
 /** Poll interval for a server that is about to notice that its leader is gone. */
 const HURRIED_MS = 10;
 /**
@@ -53,41 +53,61 @@ export function chooseReader(
  * are they polled rapidly.
  * @param addresses of the servers, by node
  * @param now milliseconds since the epoch
+ * @param usualMs the pause of the current pace
  */
 export function leaderPollMs(
   servers: readonly ServerView[],
   node: string,
   addresses: ReadonlyMap<string, string>,
   now: number,
+  usualMs: number,
 ): number {
   const quick = servers.filter(answers).slice(0, QUICK_SERVERS);
   const asked = quick.find((view) => view.node === node);
-  if (asked === undefined) return SLOW_MS;
+  if (asked === undefined) return CALM.leaderMs;
   const leader = servers.find((view) => addresses.get(view.node) === addressOf(leaderIn(asked)));
   return leader && failureOf(leader.leader) && now - (leader.answeredAt ?? 0) < HURRY_FOR_MS
     ? HURRIED_MS
-    : QUICK_MS;
+    : usualMs;
 }
 
 /** Watches the servers of one datacenter, and reads nodes and checks from one of them. */
 export class DatacenterWatch {
   readonly #watches: readonly ServerWatch[];
+  readonly #pace = new Pace(() => {
+    for (const watch of this.#watches) watch.kickAll();
+    this.#autopilotPoller?.kick();
+  });
+  #autopilotPoller: Poller | undefined;
   #reader: AbortController | null = null;
   #reading: Promise<unknown> = Promise.resolve();
 
-  /** @param onReachability called when a server starts or stops answering */
+  /**
+   * @param onReachability called when a server starts or stops answering
+   * @param expectsEvents returns whether a change or a lab is running
+   */
   constructor(
     readonly observer: Observer,
     readonly name: string,
     readonly onReachability: (node: string) => void,
+    readonly expectsEvents: () => boolean,
   ) {
     const sources = observer.servers(name);
     const addresses = new Map(sources.map(({ node, link }) => [node, canonicalAddress(link.host.advertise)]));
     this.#watches = sources.map(
       (source) =>
-        new ServerWatch(observer, source, {
+        new ServerWatch(observer, source, this.#pace, {
           asked: (event) => this.#asked(source.node, event),
-          interval: () => leaderPollMs(observer.datacenter(name).servers, source.node, addresses, Date.now()),
+          interval: () => {
+            const { leaderMs } = pausesOf(source, this.#pace.isQuick);
+            return leaderPollMs(
+              observer.datacenter(name).servers,
+              source.node,
+              addresses,
+              Date.now(),
+              leaderMs,
+            );
+          },
         }),
     );
   }
@@ -103,10 +123,12 @@ export class DatacenterWatch {
 
   /** Polls a node immediately, because its agent may have started or stopped. */
   kick(node: string): void {
+    this.#pace.quicken();
     this.#watches.find(({ source }) => source.node === node)?.kick();
   }
 
   #asked(node: string, event: boolean): void {
+    if (event || this.expectsEvents()) this.#pace.quicken();
     const { servers, readingFrom } = this.observer.datacenter(this.name);
     const reader = chooseReader(servers, readingFrom, Date.now());
     if (!event && reader === readingFrom) return;
@@ -130,10 +152,11 @@ export class DatacenterWatch {
     if (source === undefined) return;
     this.#reader = new AbortController();
     const { signal } = this.#reader;
+    this.#autopilotPoller = this.#autopilot(source);
     const polls = [
-      readFrom(this.observer, source, signal),
+      readFrom(this.observer, source, signal, () => this.#pace.quicken()),
       this.#permissions(source).run(signal),
-      this.#autopilot(source).run(signal),
+      this.#autopilotPoller.run(signal),
     ];
     this.#reading = Promise.all([this.#reading, ...polls]).then(() => undefined);
   }
@@ -152,7 +175,7 @@ export class DatacenterWatch {
       );
       // One failure is normal when a server restarts.
       failed = !failed && permissions.state !== 'complete';
-      if (failed) return QUICK_MS;
+      if (failed) return RETRY_MS;
       const { permissions: before, checks } = observer.datacenter(name);
       observer.set(name, { permissions });
       const [old, now] = [lastKnown(before), visibleIn(permissions)];
@@ -161,7 +184,7 @@ export class DatacenterWatch {
         this.#read(source);
       }
       filtered = checks.state === 'partial';
-      return now?.includes('operator:read') ? PERMISSIONS_MS : paceOf(source).statsMs;
+      return now?.includes('operator:read') ? PERMISSIONS_MS : pausesOf(source, true).statsMs;
     }, BACKOFF);
   }
 
@@ -172,8 +195,9 @@ export class DatacenterWatch {
       const autopilot = await readAutopilot(this.observer, source, signal);
       const isGood = visibleIn(autopilot)?.length === 0;
       if (isGood || !wasGood) this.observer.set(this.name, { autopilot });
+      const needsRepeat = wasGood && !isGood;
       wasGood = isGood;
-      return paceOf(source).statsMs;
+      return pausesOf(source, this.#pace.isQuick || needsRepeat).statsMs;
     }, BACKOFF);
   }
 }

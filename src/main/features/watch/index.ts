@@ -31,6 +31,8 @@ export interface WatchOptions {
   readonly hostEvents?: HostEvents;
   /** What an earlier watch remembers of names. */
   readonly names?: NameMemory;
+  /** Returns whether a change or a lab is running, during which the servers are polled quickly. */
+  readonly expectsEvents?: () => boolean;
   /** Called before each request, with the host's name. */
   readonly onRequest?: (host: string) => void;
 }
@@ -106,12 +108,19 @@ class Watch implements ClusterWatch {
         ? POLL_MS.failed
         : POLL_MS.address;
     }, BACKOFF);
+    const { expectsEvents = () => false } = this.options;
     const datacenters = observer.evidence.datacenters
       .filter(({ forwarded }) => !forwarded)
       .map(
-        ({ name }) => new DatacenterWatch(observer, name, (node) => (containers.get(node) ?? address).kick()),
+        ({ name }) =>
+          new DatacenterWatch(
+            observer,
+            name,
+            (node) => (containers.get(node) ?? address).kick(),
+            expectsEvents,
+          ),
       );
-    const pulses = new Pulses(observer);
+    const pulses = new Pulses(observer, this.handlers.onContainers);
     const containers: ReadonlyMap<string, Poller> = new Map(
       [...containerReaders(observer, pulses.list)].map(([node, read]) => {
         let known: string | undefined;

@@ -15,7 +15,7 @@ const MIN_GAP_MS = 50;
 const FIRST_MS = 2000;
 const FIRST_POLL_MS = 10;
 /** Raft statistics change constantly; on their own they trigger an update only this often. */
-const METRICS_MS = 5000;
+const METRICS_MS = 10_000;
 
 /** How often the time of an unchanged live state is renewed. */
 const QUIET_MS = 10_000;
@@ -35,6 +35,8 @@ export interface WatchHandlers {
   onState(liveState: LiveState): void;
   /** Called before the live state that reflects the events; never empty. */
   onEvents(events: readonly LiveEvent[]): void;
+  /** Called when a container of a host has appeared, changed its state or gone; at most every ten seconds for each host. */
+  readonly onContainers?: (host: string) => void;
   /** Called every ten seconds, with the servers that have a sample; absent: no metrics are read. */
   onMetrics?(metrics: readonly (readonly [node: string, NodeMetrics])[]): void;
 }
@@ -118,7 +120,7 @@ export class StatePublisher {
     if (latest?.staleSince !== null || this.#timer || this.#building || this.#waitUntil !== null) return;
     const views = this.seen().datacenters.flatMap(({ servers }) => servers.filter(answers));
     const answeredAt = Math.max(...views.map((view) => view.answeredAt ?? 0));
-    if (answeredAt - Date.parse(latest.asOf) < METRICS_MS) return;
+    if (answeredAt - Date.parse(latest.asOf) < QUIET_MS / 2) return;
     this.#latest = { ...latest, asOf: new Date(answeredAt).toISOString() };
     this.handlers.onState(this.#latest);
   }

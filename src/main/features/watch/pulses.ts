@@ -17,6 +17,20 @@ import { BACKOFF } from './server.js';
 const IDLE_MS = 60_000;
 /** The checks after a change. The registrar and the catalog follow Docker with a delay, and a new container takes time to work. */
 const CHECKS_AFTER_MS = [0, 3000, 15_000];
+/** The window reads a host again after each notice, which inspects all of its containers. */
+const NOTICE_REST_MS = 10_000;
+
+/** Docker's list has a container's health and uptime only in words. An uptime of seconds reveals a restart between two lists. */
+const statesIn = (listed: readonly Docker.ContainerInfo[]): string =>
+  listed
+    .map(({ Id, Names, State, Status }) => [
+      Id,
+      Names,
+      State,
+      /\(.*\)/.exec(Status),
+      /^Up .*second/.test(Status),
+    ])
+    .join();
 
 export class Pulses {
   readonly #listed = new Map<string, readonly Docker.ContainerInfo[]>();
@@ -24,7 +38,13 @@ export class Pulses {
   /** The last check of each host, and when it began. */
   readonly #checked = new Map<string, { readonly at: number; readonly readings: HealthReadings }>();
 
-  constructor(readonly observer: Observer) {}
+  /** The containers of each host at its last notice. */
+  readonly #noticed = new Map<string, { readonly at: number; readonly states: string }>();
+
+  constructor(
+    readonly observer: Observer,
+    readonly onContainers?: (host: string) => void,
+  ) {}
 
   /** Lists a host's containers for the poller of its agent, and takes the host's pulse with that list. */
   readonly list = async (connection: HostConnection): Promise<readonly Docker.ContainerInfo[]> => {
@@ -34,8 +54,17 @@ export class Pulses {
     const listed = await containersOn(connection);
     this.#listed.set(name, listed);
     this.#pollers.get(name)?.kick();
+    this.#notice(name, statesIn(listed));
     return listed;
   };
+
+  #notice(host: string, states: string): void {
+    const last = this.#noticed.get(host);
+    const at = performance.now();
+    if (last !== undefined && (last.states === states || at - last.at < NOTICE_REST_MS)) return;
+    this.#noticed.set(host, { at, states });
+    this.onContainers?.(host);
+  }
 
   /** Returns a survey with the checks that began at this time of the monotonic clock, or later. */
   renewed(survey: Survey, since: number): Survey {

@@ -1,6 +1,7 @@
 /** Follows the services, checks and coordinates of a datacenter with blocking queries. */
 
 import { RaftyardError } from '../../../shared/errors.js';
+import { type ObservedCheck, SERF } from '../../../shared/live/index.js';
 import { mapReading, type Reading, unavailable, visibleIn } from '../../../shared/reading.js';
 import type { ConsulApi, Indexed, Wait } from '../../consul/client.js';
 import { gapFrom } from '../../consul/reading.js';
@@ -14,8 +15,21 @@ import { follow } from './blocking.js';
 /** Pauses grow with the lists, so that a large cluster is not downloaded back to back. */
 const MS_PER = { check: 0.3, outputCharacter: 1 / 4000, service: 2 };
 
-/** Reads until the signal aborts; the caller then selects the next server. */
-export async function readFrom(observer: Observer, source: Source, signal: AbortSignal): Promise<void> {
+/** The leader records each member's state as a check, so these change when a member joins, fails or leaves. */
+const membersIn = (checks: readonly ObservedCheck[]): string =>
+  checks.flatMap(({ id, node, status }) => (id === SERF ? `${node} ${status}` : [])).join();
+
+/**
+ * Reads until the signal aborts; the caller then selects the next server.
+ * @param onMembers called when the members have changed, whose own list cannot block
+ */
+export async function readFrom(
+  observer: Observer,
+  source: Source,
+  signal: AbortSignal,
+  onMembers: () => void,
+): Promise<void> {
+  let knownMembers: string | undefined;
   const set = (readings: Parameters<Observer['set']>[1]): void => {
     if (!signal.aborted) observer.set(source.datacenter, readings);
   };
@@ -34,7 +48,11 @@ export async function readFrom(observer: Observer, source: Source, signal: Abort
     async (reading) => {
       // Parsing thousands of checks and comparing them would together block the window.
       await letOthersRun();
-      set({ checks: mapReading(reading, (all) => all.map(toCheck)) });
+      const checks = mapReading(reading, (all) => all.map(toCheck));
+      set({ checks });
+      const members = membersIn(visibleIn(checks) ?? []);
+      if (members !== knownMembers) onMembers();
+      knownMembers = members;
     },
     {
       // A change of the token's policies does not raise the index.

@@ -3,6 +3,7 @@ import { answers, lastKnown, PENDING } from '../../../shared/live/evidence.js';
 import type { Reading } from '../../../shared/reading.js';
 import type { Observer, Source } from '../../engine/observe/observer.js';
 import { askLeader, noteLeader, noteSelf, readMembership } from '../../engine/observe/servers.js';
+import { type Pace, pausesOf } from './pace.js';
 import { backoffMs, Poller } from './poller.js';
 
 /** Only failures faster than this are retried immediately, because they may be transient. */
@@ -12,11 +13,8 @@ const IDLE_MS = 10_000;
 /** The responses of a large cluster are large. */
 const MS_PER_MEMBER = 2;
 
-/** A server of the document is polled quickly, and soon given up for another. An address is the only way, and others may share it. */
-export const paceOf = ({ role }: Source) =>
-  role === 'server'
-    ? { timeoutMs: 1500, leaderMs: 0, detailsMs: 200, statsMs: 2000 }
-    : { timeoutMs: 10_000, leaderMs: 1000, detailsMs: 1000, statsMs: 10_000 };
+/** A server of the document is soon given up for another. An address is the only way. */
+const timeoutOf = ({ role }: Source): number => (role === 'server' ? 1500 : 10_000);
 
 export interface ServerHooks {
   /** Called after each leader poll. @param event it started or stopped answering, or reports another leader */
@@ -36,6 +34,7 @@ export class ServerWatch {
   constructor(
     readonly observer: Observer,
     readonly source: Source,
+    readonly pace: Pace,
     readonly hooks: ServerHooks,
   ) {}
 
@@ -49,9 +48,14 @@ export class ServerWatch {
     this.#details.kick();
   }
 
+  /** Ends every pause. */
+  kickAll(): void {
+    for (const poller of [this.#leader, this.#details, this.#stats]) poller.kick();
+  }
+
   async #askLeader(signal: AbortSignal): Promise<number> {
     const { observer, source } = this;
-    const { timeoutMs, leaderMs } = paceOf(source);
+    const timeoutMs = timeoutOf(source);
     const ask = (): Promise<Reading<string>> => askLeader(observer, source, signal, { timeoutMs });
     const began = performance.now();
     let leader = await ask();
@@ -63,10 +67,9 @@ export class ServerWatch {
       leader = await ask();
     this.hooks.asked(noteLeader(observer, source, leader));
     this.#failures = leader.state === 'complete' ? 0 : this.#failures + 1;
-    return Math.max(
-      leaderMs,
-      this.#failures === 0 ? this.hooks.interval() : backoffMs(this.#failures, BACKOFF.longestBackoffMs),
-    );
+    const pauseMs =
+      this.#failures === 0 ? this.hooks.interval() : backoffMs(this.#failures, BACKOFF.longestBackoffMs);
+    return source.role === 'server' ? pauseMs : Math.max(pauseMs, pausesOf(source, true).leaderMs);
   }
 
   async #askDetails(signal: AbortSignal): Promise<number> {
@@ -78,12 +81,13 @@ export class ServerWatch {
     }
     const { state } = await readMembership(observer, source, signal);
     const count = lastKnown(observer.view(source).members)?.length ?? 0;
-    return Math.max(paceOf(source).detailsMs + count * MS_PER_MEMBER, state === 'complete' ? 0 : 1000);
+    const { detailsMs } = pausesOf(source, this.pace.isQuick);
+    return Math.max(detailsMs + count * MS_PER_MEMBER, state === 'complete' ? 0 : 1000);
   }
 
   async #askStats(signal: AbortSignal): Promise<number> {
     const { observer, source } = this;
     await noteSelf(observer, source, await observer.read(source, signal, (api) => api.self()), signal);
-    return paceOf(source).statsMs;
+    return pausesOf(source, this.pace.isQuick).statsMs;
   }
 }

@@ -146,10 +146,16 @@ export class LiveSession {
             void this.#unlock();
           }
         },
+        onContainers: (host) => this.#outbox.send('live:containers-changed', { host }),
         onMetrics: (metrics) => this.#outbox.send('live:metrics', metrics),
         onEvents: (events) => this.#sendEvents(this.#reported.without(events)),
       },
-      { sampled: this.#sampled, hostEvents: this.#hostEvents, names: this.#names },
+      {
+        sampled: this.#sampled,
+        hostEvents: this.#hostEvents,
+        names: this.#names,
+        expectsEvents: () => this.#cluster.isChanging,
+      },
     );
     this.#asking = asking;
     this.#run();
