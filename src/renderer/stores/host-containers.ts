@@ -2,19 +2,21 @@
 import { useEffect } from 'react';
 import { create } from 'zustand';
 import { useShallow } from 'zustand/shallow';
-import { knownCrashesAt } from '../../shared/capabilities/registrar/live/crashes.js';
+import { knownCrashesAt, type SeenContainers } from '../../shared/capabilities/registrar/live/crashes.js';
 import type { Listing } from '../../shared/capabilities/registrar/live/host-workloads.js';
 import { groupBy } from '../../shared/group-by.js';
 import { isNewNode } from '../../shared/live/deployed.js';
 import type { LiveNode } from '../../shared/live/types.js';
 import { allNodes } from '../../shared/topology/index.js';
-import { call } from '../lib/ipc.js';
+import { call, listen } from '../lib/ipc.js';
+import { onNewClusterId } from './cluster-id.js';
 import { can } from './connection.js';
 import { useDocument } from './document.js';
 import { useLive } from './live.js';
 import { isInView, useTabs } from './tabs.js';
 
-const POLL_MS = 10_000;
+/** The watch reports changes of containers. This poll finds what it cannot see, such as a changed firewall rule. */
+const POLL_MS = 60_000;
 /** A read inspects every container of a host, so unchanged hosts are read less often if there are many. */
 const POLL_PER_HOST_MS = 250;
 /** While the user pans, hosts come into view one after another. */
@@ -22,9 +24,18 @@ const SETTLE_MS = 300;
 /** A flapping check must not cause reads back to back. */
 const REST_MS = 1500;
 
-export const useListings = create<{ readonly listings: ReadonlyMap<string, Listing> }>(() => ({
-  listings: new Map(),
-}));
+interface Listings {
+  /** The current answers of the hosts on screen. */
+  readonly listings: ReadonlyMap<string, Listing>;
+  /** What each host listed when it last could be read. It outlasts a failed read, and a visit to another page. */
+  readonly lastRead: ReadonlyMap<string, SeenContainers>;
+}
+
+export const useListings = create<Listings>(() => ({ listings: new Map(), lastRead: new Map() }));
+
+const forgetLastRead = (): void => useListings.setState({ lastRead: new Map() });
+onNewClusterId(forgetLastRead);
+useDocument.subscribe(({ key }, before) => key !== before.key && forgetLastRead());
 
 /** The number of components that want each host. */
 const users = new Map<string, number>();
@@ -74,16 +85,24 @@ function liveFacts(nodes: ReadonlyMap<string, LiveNode>): Map<string, string> {
 
 /** Keeps only the listings of these hosts. One that has not changed keeps its identity, so that its components do not render again. */
 function store(hosts: readonly string[], read: ReadonlyMap<string, Listing> = new Map()): void {
-  const before = useListings.getState().listings;
+  const before = useListings.getState();
+  const lastRead = new Map(before.lastRead);
   const listings = new Map<string, Listing>();
   for (const host of hosts) {
-    const [now, old] = [read.get(host), before.get(host)];
+    const [now, old] = [read.get(host), before.listings.get(host)];
     const isUnchanged = now === undefined || JSON.stringify(old) === JSON.stringify(now);
     const listing = isUnchanged ? old : now;
     if (listing !== undefined) listings.set(host, listing);
+    if (typeof listing === 'object') lastRead.set(host, listing);
+  }
+  // A host that is on screen, but is left out of a running watch, is no longer deployed.
+  const { watching, liveState } = useLive.getState();
+  if (watching && liveState !== null) {
+    const deployed = wantedNodes();
+    for (const host of users.keys()) if (!deployed.has(host)) lastRead.delete(host);
   }
   for (const host of factsAtRead.keys()) if (!listings.has(host)) factsAtRead.delete(host);
-  useListings.setState({ listings });
+  useListings.setState({ listings, lastRead });
 }
 
 async function readHosts(
@@ -171,10 +190,12 @@ function follow(): () => void {
     if (isInView() && !wasInView) refreshHostContainers();
     wasInView = isInView();
   };
+  const stopChanges = listen('live:containers-changed', ({ host }) => refreshHostContainers(host));
   const stopTabs = useTabs.subscribe(onVisibility);
   document.addEventListener('visibilitychange', onVisibility);
   return () => {
     stopLive();
+    stopChanges();
     stopTabs();
     document.removeEventListener('visibilitychange', onVisibility);
   };
@@ -188,16 +209,29 @@ export function wantContainers(host: string): () => void {
   if (isNew && !useListings.getState().listings.has(host)) readSoon();
   return () => {
     const others = (users.get(host) ?? 1) - 1;
-    if (others === 0) users.delete(host);
-    else users.set(host, others);
+    if (others > 0) {
+      users.set(host, others);
+      return;
+    }
+    users.delete(host);
+    // Its listing is no longer renewed, so it must not count as current.
+    readSoon();
   };
 }
+
+/** Returns a host's current answer, or its last one while it is being read again. */
+export const shownListing = (
+  { listings, lastRead }: Listings,
+  host: string,
+  watching: boolean,
+): Listing | undefined => listings.get(host) ?? (watching ? lastRead.get(host) : undefined);
 
 /** Returns the containers of a host, or `failed` if they cannot be read; undefined if they are not wanted, not deployed or not read yet. */
 export function useHostContainers(host: string | undefined, wanted: boolean): Listing | undefined {
   const name = wanted ? host : undefined;
   useEffect(() => (name === undefined ? undefined : wantContainers(name)), [name]);
-  return useListings(({ listings }) => (name === undefined ? undefined : listings.get(name)));
+  const watching = useLive((state) => state.watching);
+  return useListings((state) => (name === undefined ? undefined : shownListing(state, name, watching)));
 }
 
 /** Like {@link useHostContainers}, for several hosts. The result lacks those that are not read. */
@@ -208,7 +242,15 @@ export function useContainersOf(hosts: readonly string[]): ReadonlyMap<string, L
       for (const end of ends) end();
     };
   }, [hosts]);
+  const watching = useLive((state) => state.watching);
   return useListings(
-    useShallow(({ listings }) => new Map([...listings].filter(([host]) => hosts.includes(host)))),
+    useShallow((state) => {
+      const shown = new Map<string, Listing>();
+      for (const host of hosts) {
+        const listing = shownListing(state, host, watching);
+        if (listing !== undefined) shown.set(host, listing);
+      }
+      return shown;
+    }),
   );
 }

@@ -13,7 +13,7 @@ import {
 import { oncePer } from '../../shared/memo.js';
 import { allNodes, type Topology } from '../../shared/topology/index.js';
 import { useDocument } from './document.js';
-import { useContainersOf } from './host-containers.js';
+import { useContainersOf, useListings } from './host-containers.js';
 import { useLive } from './live.js';
 
 const NONE: readonly never[] = [];
@@ -33,7 +33,9 @@ export function useClusterWorkloads(isAsked = false): readonly HostWorkloads[] {
   const listings = useContainersOf(readsHosts ? hostsOf(topology) : NONE);
   return useMemo(() => {
     const nodes = topology === undefined ? [] : allNodes(topology);
-    last = clusterWorkloads({ nodes, liveState, watching, listings }, last);
+    // It matters only for a host whose listing has become `failed`.
+    const { lastRead } = useListings.getState();
+    last = clusterWorkloads({ nodes, liveState, watching, listings, lastRead }, last);
     return last;
   }, [topology, liveState, watching, listings]);
 }

@@ -1,7 +1,11 @@
 /** When the window reads the containers of hosts, and which hosts. */
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { useDocument } from '../../../../src/renderer/stores/document.js';
-import { useListings, wantContainers } from '../../../../src/renderer/stores/host-containers.js';
+import {
+  shownListing,
+  useListings,
+  wantContainers,
+} from '../../../../src/renderer/stores/host-containers.js';
 import { useLive } from '../../../../src/renderer/stores/live.js';
 import { useTabs } from '../../../../src/renderer/stores/tabs.js';
 import type { LiveNode } from '../../../../src/shared/live/types.js';
@@ -12,6 +16,7 @@ import { threeServers } from '../../plan/fixture.js';
 let asked: string[][];
 let fails: boolean;
 let page: EventTarget & { visibilityState: string };
+let report: (change: { host: string }) => void;
 let wanted: (() => void)[];
 
 function watch(second: Partial<LiveNode> = {}): void {
@@ -41,7 +46,11 @@ beforeEach(() => {
       value: { hosts: hosts.map((host) => ({ host, registrar: 'running', containers: [] })) },
     };
   };
-  vi.stubGlobal('window', { raftyard: { invoke } });
+  const on = (_event: string, listener: typeof report) => {
+    report = listener;
+    return () => undefined;
+  };
+  vi.stubGlobal('window', { raftyard: { invoke, on } });
   vi.stubGlobal('document', page);
   useTabs.setState(useTabs.getInitialState());
   useDocument.getState().open({ path: null, text: serialiseTopology(threeServers()), layout: {} });
@@ -49,7 +58,8 @@ beforeEach(() => {
 });
 afterEach(async () => {
   for (const end of wanted) end();
-  await pass(20);
+  await pass(70);
+  useListings.setState(useListings.getInitialState());
   useLive.setState(useLive.getInitialState());
   vi.useRealTimers();
   vi.unstubAllGlobals();
@@ -60,7 +70,7 @@ it('reads all wanted hosts in one poll, and keeps a listing that has not changed
   await pass(2);
   const first = listing('docker01');
   wanted.splice(0, 2).forEach((end) => void end());
-  await pass(10);
+  await pass(60);
   expect(asked).toEqual([['docker01', 'docker02'], ['docker01']]);
   expect([listing('docker01') === first, listing('docker02')]).toEqual([true, undefined]);
 });
@@ -70,8 +80,31 @@ it('shows no old answer after a failed read', async () => {
   await pass(2);
   expect(listing('docker01')).toMatchObject({ host: 'docker01' });
   fails = true;
-  await pass(10);
+  await pass(60);
   expect(listing('docker01')).toBe('failed');
+});
+
+it('reads a quiet host once a minute, and a host whose containers have changed at once', async () => {
+  want('docker01', 'docker02');
+  await pass(30);
+  report({ host: 'docker02' });
+  await pass(2);
+  expect(asked).toEqual([['docker01', 'docker02'], ['docker02']]);
+});
+
+it('shows the last answer after a return, until the host has been read again', async () => {
+  const shown = (watching = true) => shownListing(useListings.getState(), 'docker01', watching);
+  want('docker01');
+  await pass(2);
+  const first = shown();
+  wanted.pop()?.();
+  await pass(2);
+  expect(listing('docker01')).toBeUndefined();
+  want('docker01');
+  expect([shown() === first, shown(false)]).toEqual([true, undefined]);
+  fails = true;
+  await pass(2);
+  expect([shown(), useListings.getState().lastRead.get('docker01')]).toEqual(['failed', first]);
 });
 
 it('reads nothing while the window is hidden', async () => {

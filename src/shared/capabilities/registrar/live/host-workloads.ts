@@ -2,6 +2,7 @@
 import type { LiveState } from '../../../live/index.js';
 import { oncePer } from '../../../memo.js';
 import type { SeenContainers } from './crashes.js';
+import { rowKeyOf } from './table-columns.js';
 import { catalogState, type Sources, type Workload, workloadsOf } from './workloads.js';
 
 export type Listing = SeenContainers | 'failed';
@@ -28,6 +29,8 @@ interface Readings {
   readonly liveState: LiveState | null;
   readonly watching: boolean;
   readonly listings: ReadonlyMap<string, Listing>;
+  /** What each host listed when it last could be read. */
+  readonly lastRead: ReadonlyMap<string, SeenContainers>;
 }
 
 const NONE: readonly never[] = [];
@@ -37,22 +40,42 @@ const fingerprintOf = oncePer((host: HostWorkloads): string =>
   JSON.stringify(host, (key, value) => (key === 'listing' || key === 'listed' ? undefined : value)),
 );
 
+/**
+ * Returns the rows that only an earlier listing has, without a state. The catalog has no workers, and drops the services of a node that has
+ * left, but their rows must not vanish with their host.
+ */
+function lostRows(current: readonly Workload[], earlier: readonly Workload[]): Workload[] {
+  const rows = new Set(current.map(rowKeyOf));
+  const containers = new Set(current.flatMap(({ container }) => container ?? []));
+  const isLost = (one: Workload): boolean =>
+    one.listed !== undefined && !rows.has(rowKeyOf(one)) && !containers.has(one.container ?? '');
+  return earlier
+    .filter(isLost)
+    .map(({ name, isService, container }) => ({ name, isService, container, state: 'unknown' }));
+}
+
 /** Returns the workloads of every host. A host that has not changed since `last` keeps its identity, and so does the list. */
 export function clusterWorkloads(
-  { nodes, liveState, watching, listings }: Readings,
+  { nodes, liveState, watching, listings, lastRead }: Readings,
   last: readonly HostWorkloads[],
 ): readonly HostWorkloads[] {
   const before = new Map(last.map((host) => [host.host, host]));
   const hosts = nodes.map(({ datacenter, node, host }) => {
     const place = { node: node.name, datacenter: datacenter.name };
     const listing = listings.get(host.name);
-    const workloads = workloadsOf({
-      ...place,
-      liveState,
-      declared: node.services ?? NONE,
-      listing: listing === 'failed' ? undefined : listing,
-      isOutdated: catalogState(liveState, datacenter.name, watching) !== 'current',
-    });
+    const workloadsIn = (seen: SeenContainers | undefined) =>
+      workloadsOf({
+        ...place,
+        liveState,
+        declared: node.services ?? NONE,
+        listing: seen,
+        isOutdated: catalogState(liveState, datacenter.name, watching) !== 'current',
+      });
+    const current = workloadsIn(listing === 'failed' ? undefined : listing);
+    const workloads =
+      listing === 'failed'
+        ? [...current, ...lostRows(current, workloadsIn(lastRead.get(host.name)))]
+        : current;
     const now = { ...place, host: host.name, address: host.advertise, listing, workloads };
     const old = before.get(host.name);
     const isSame = old !== undefined && old.listing === listing && fingerprintOf(old) === fingerprintOf(now);
