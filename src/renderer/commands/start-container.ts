@@ -1,6 +1,12 @@
-/** Starts a crashed container, and follows it in a dialog until its name answers. */
+/** Starts a crashed or stopped container, and follows it in a dialog until its name answers. */
+import type { Workload } from '../../shared/capabilities/registrar/live/workloads.js';
 import { type ErrorEnvelope, toEnvelope } from '../../shared/errors.js';
-import type { ContainerTarget, NameAnswer, Rival } from '../../shared/operations/start-container/types.js';
+import {
+  type ContainerTarget,
+  hasEnded,
+  type NameAnswer,
+  type Rival,
+} from '../../shared/operations/start-container/types.js';
 import { call, cancelTask, newTask } from '../lib/ipc.js';
 import { refreshHostContainers } from '../stores/host-containers.js';
 import { closeDialog, useUi } from '../stores/ui.js';
@@ -24,6 +30,12 @@ declare module '../stores/ui.js' {
   interface FeatureDialogs {
     readonly 'start-container': StartDialog;
   }
+}
+
+/** Returns the ID of a workload's container if the user can start it. Docker restarts a looping one by itself. */
+export function startableId({ state, crash, listed }: Workload): string | undefined {
+  if (crash !== undefined) return crash.restarting ? undefined : crash.id;
+  return state === 'stopped' && listed !== undefined && hasEnded(listed.state) ? listed.id : undefined;
 }
 
 /** Closing the dialog cancels a start that has not happened yet. After the start, the result becomes a notification. */

@@ -62,7 +62,9 @@ function verdict({ labels = { SERVICE_NAME: 'db' }, requested = false, Id, Name,
       { all, inspected: [one], options, agent: 'consul01', mappings: mapContainers([one], options) },
       status,
     );
-    return typeof found === 'string' ? found : `${found.services} ${found.instances}`;
+    return typeof found === 'string'
+      ? found
+      : `${found.hasCrashed ? '' : 'stopped '}${found.services} ${found.instances}`;
   } catch (error) {
     return english(toEnvelope(error).message);
   }
@@ -79,15 +81,16 @@ it.each<[string, Found, string]>([
     { Status: 'restarting', Running: true, Restarting: true },
     'Docker is already restarting db',
   ],
-  ['was stopped', { requested: true }, 'the container db has not crashed'],
-  ['has finished', { ExitCode: 0 }, 'the container db has not crashed'],
+  ['was stopped', { requested: true }, 'stopped db node1:db:80'],
+  ['has finished', { ExitCode: 0 }, 'stopped db node1:db:80'],
   [
     'is paused',
     { Status: 'paused', Running: true, Paused: true, ExitCode: 0 },
-    'the container db has not crashed',
+    'the container db cannot be started',
   ],
   ['is a crashed worker', { labels: {} }, 'worker'],
-  ['is a stopped worker', { labels: {}, requested: true }, 'the container db has not crashed'],
+  ['is a stopped worker', { labels: {}, requested: true }, 'worker'],
+  ['was a one-off job', { labels: { 'com.docker.compose.oneoff': 'True' }, ExitCode: 0 }, 'worker'],
   ['is Raftyard’s', { labels: { SERVICE_NAME: 'db', 'raftyard.cluster': 'a' } }, 'Raftyard manages db'],
   [
     'belongs to Swarm',

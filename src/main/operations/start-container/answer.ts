@@ -37,11 +37,13 @@ export function judgeContainer(
   const { crash, state, services, worker, exitCode, reason = '' } = container;
   if (crash !== undefined)
     return { state: 'ended', message: msg`It has failed again: ${crashText(name, crash)}.` };
+  // Without registrars, no name will lead to it.
+  const awaitsNoName = worker || registrar === 'off';
   const hasFinished = worker && exitCode === 0;
   if (hasFinished)
     return { state: 'answers', message: msg`The container ${name} has finished without an error.` };
   if (state !== 'running') return { state: 'ended', message: msg`The container ${name} has stopped again.` };
-  if (worker) return { state: 'answers', message: msg`The container ${name} is running.` };
+  if (awaitsNoName) return { state: 'answers', message: msg`The container ${name} is running.` };
   const silent = (why: Text): NameAnswer => ({
     state: 'silent',
     message: msg`The container ${name} runs, but is not in DNS. ${why}`,

@@ -1,4 +1,4 @@
-/** Finds the container that the user wants to start, and refuses any but an application's crashed one. */
+/** Finds the container that the user wants to start, and refuses any but an application's that has ended. */
 
 import { asRunning } from '../../../shared/capabilities/registrar/labels/as-running.js';
 import { readSettings } from '../../../shared/capabilities/registrar/labels/labels.js';
@@ -7,12 +7,12 @@ import { isSwarmTask } from '../../../shared/capabilities/registrar/labels/ports
 import type { RegistrarStatus } from '../../../shared/capabilities/registrar/labels/status.js';
 import { OWN_LABELS } from '../../../shared/desired/own-containers.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import type { ContainerTarget } from '../../../shared/operations/start-container/types.js';
+import { type ContainerTarget, hasEnded } from '../../../shared/operations/start-container/types.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { inspectContainers } from '../../capabilities/registrar/containers.js';
-import { crashOf, isWorker } from '../../capabilities/registrar/crashes.js';
+import { crashOf, isWorker, mayBeWorker } from '../../capabilities/registrar/crashes.js';
 import { lastStatus } from '../../capabilities/registrar/health.js';
 import type { HostConnection } from '../../host/types.js';
 
@@ -22,6 +22,9 @@ export interface Crashed {
   /** The IDs of its instances. */
   readonly instances: readonly string[];
 }
+
+/** `worker`: it provides no service. `running`: there is nothing to start. */
+type Target = (Crashed & { readonly hasCrashed: boolean }) | 'running' | 'worker';
 
 /** @throws RaftyardError usage */
 export function placeOf(topology: Topology, { host }: ContainerTarget): ReturnType<typeof allNodes>[number] {
@@ -35,7 +38,7 @@ export function judgeTarget(
   { host, id, name }: ContainerTarget,
   { all, inspected, options, mappings, agent }: Awaited<ReturnType<typeof inspectContainers>>,
   status: RegistrarStatus | undefined,
-): Crashed | 'running' | 'worker' {
+): Target {
   const refusal = (code: 'conflict' | 'usage', message: Message, hint: Message): RaftyardError =>
     new RaftyardError(code, message, { host, hint });
   const index = mappings.findIndex((one) => one.id === id);
@@ -48,7 +51,7 @@ export function judgeTarget(
         : msg`the container ${name} no longer exists`,
       msg`Nothing was started.`,
     );
-  if (OWN_LABELS.some((label) => label in (run.Config.Labels ?? {})))
+  if (name === agent || OWN_LABELS.some((label) => label in (run.Config.Labels ?? {})))
     throw refusal('usage', msg`Raftyard manages ${name}`, msg`A plan starts Raftyard’s own containers.`);
   if (isSwarmTask(container))
     throw refusal(
@@ -64,19 +67,18 @@ export function judgeTarget(
       msg`Its log should show why it keeps ending.`,
     );
   if (run.State.Status === 'running') return 'running';
-  if (crash === undefined)
+  if (!hasEnded(run.State.Status))
     throw refusal(
       'conflict',
-      msg`the container ${name} has not crashed`,
-      msg`Raftyard starts only a container that has failed, and none that was stopped or paused on purpose.`,
+      msg`the container ${name} cannot be started`,
+      msg`Raftyard starts only a container that has ended. This one is paused, or is being removed.`,
     );
-  if (isWorker(mapping, run, agent)) return 'worker';
   const own = mapContainers([asRunning(container)], options).flatMap(({ services }) => services);
   const written = readSettings(container, options).flatMap((one) => (one.name === 'name' && one.value) || []);
-  return {
-    services: [...new Set(own.length > 0 ? own.map(({ Name }) => Name) : written)],
-    instances: own.map(({ ID }) => ID),
-  };
+  const services = [...new Set(own.length > 0 ? own.map(({ Name }) => Name) : written)];
+  const isJob = isWorker(mapping, run, agent) || !mayBeWorker(run.Config.Labels);
+  if (isJob) return 'worker';
+  return { services, instances: own.map(({ ID }) => ID), hasCrashed: crash !== undefined };
 }
 
 /** Reads a container anew, because the window's state may be old. @throws as {@link judgeTarget}, and Docker's errors */
@@ -84,9 +86,7 @@ export async function readCrashed(
   topology: Topology,
   target: ContainerTarget,
   connection: HostConnection,
-): Promise<Crashed | 'running' | 'worker'> {
-  if (topology.registerContainers === undefined)
-    throw new RaftyardError('usage', msg`The document does not set registerContainers.`);
+): Promise<Target> {
   const containers = await inspectContainers(topology, placeOf(topology, target).node.name, connection);
   return judgeTarget(target, containers, await lastStatus(topology, connection));
 }

@@ -1,4 +1,4 @@
-/** Starts an application's crashed container at the user's request. Raftyard does nothing else to such a container. */
+/** Starts an application's crashed or stopped container at the user's request. Raftyard does nothing else to such a container. */
 
 import type {
   ContainerTarget,
@@ -33,6 +33,12 @@ const workerRisk = ({ id, name }: ContainerTarget): Rival => ({
   message: msg`The container ${name} provides no service, so it may be a job, such as a migration. Starting it runs its command again.`,
 });
 
+const stoppedRisk = ({ id, name }: ContainerTarget): Rival => ({
+  key: `stopped ${id}`,
+  kind: 'stopped',
+  message: msg`The container ${name} has not crashed. Someone may have stopped it on purpose.`,
+});
+
 /** It takes no lock, because a crash must be repaired at once, also during an apply. */
 export function define(topology: Topology, request: StartRequest): Operation<Review, StartResult> {
   const { id, name, confirmed } = request;
@@ -55,7 +61,8 @@ export function define(topology: Topology, request: StartRequest): Operation<Rev
       if (crashed === 'running') return { runs: true, rivals: [] };
       if (crashed === 'worker') return { runs: false, rivals: [workerRisk(request)] };
       const access = openCluster(topology, withReadToken(context, secrets));
-      return { runs: false, rivals: await findRivals(access, { id, node: place.node.name, ...crashed }) };
+      const rivals = await findRivals(access, { id, node: place.node.name, ...crashed });
+      return { runs: false, rivals: crashed.hasCrashed ? rivals : [stoppedRisk(request), ...rivals] };
     },
     begin: async (review) => {
       if (review.runs) return { ended: { state: 'already-running' } };

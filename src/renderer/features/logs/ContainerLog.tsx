@@ -2,10 +2,13 @@ import { Button } from '@mantine/core';
 import { Play, X } from 'lucide-react';
 import { useEffect, useRef, useState } from 'react';
 import { msg } from '../../../shared/text/index.js';
-import { startContainer } from '../../commands/start-container.js';
+import { allNodes } from '../../../shared/topology/index.js';
+import { startableId, startContainer } from '../../commands/start-container.js';
 import { useSay } from '../../i18n/index.js';
+import { useDocument, validTopology } from '../../stores/document.js';
+import { useHostContainers } from '../../stores/host-containers.js';
 import { usePages } from '../../stores/pages.js';
-import { useClusterWorkloads } from '../../stores/workloads.js';
+import { useNodeWorkloads } from '../../stores/workloads.js';
 import { IconButton } from '../../ui/buttons.js';
 import { LogPane } from './LogPane.js';
 import styles from './logs.module.css';
@@ -16,14 +19,24 @@ export function ContainerLog() {
   return container && <Drawer key={`${container.host}/${container.name}`} {...container} />;
 }
 
+/** Returns what is known about a container. Only its own host is read. */
+function useWorkload(host: string, name: string) {
+  const topology = useDocument(validTopology);
+  const place = topology && allNodes(topology).find((one) => one.host.name === host);
+  const listing = useHostContainers(host, true);
+  const seen = listing === 'failed' ? undefined : listing;
+  const workloads = useNodeWorkloads(place?.datacenter.name ?? '', place?.node.name ?? '', seen);
+  return workloads.find(({ container }) => container === name);
+}
+
 function Drawer({ host, name }: { readonly host: string; readonly name: string }) {
   const say = useSay();
   const drawer = useRef<HTMLElement>(null);
   const [opener] = useState(() => document.activeElement);
   useEffect(() => drawer.current?.focus(), []);
-  const workloads = useClusterWorkloads().find((place) => place.host === host)?.workloads;
-  const { crash, listed } = workloads?.find(({ container }) => container === name) ?? {};
-  const canStart = crash !== undefined && !crash.restarting;
+  const workload = useWorkload(host, name);
+  const id = workload && startableId(workload);
+  const canStart = id !== undefined;
   const title = msg`Log of ${name} on ${host}`;
   const close = (): void => {
     usePages.setState({ logContainer: null });
@@ -40,13 +53,13 @@ function Drawer({ host, name }: { readonly host: string; readonly name: string }
     >
       <header>
         <strong className="truncate">{say(title)}</strong>
-        <span className="mono muted truncate">{listed?.image}</span>
+        <span className="mono muted truncate">{workload?.listed?.image}</span>
         {canStart && (
           <Button
             size="compact-xs"
             leftSection={<Play size={12} aria-hidden />}
             aria-label={say(msg`Start ${name}`)}
-            onClick={() => void startContainer({ host, id: crash.id, name })}
+            onClick={() => void startContainer({ host, id, name })}
             data-testid="log-start"
           >
             {say(msg`Start`)}

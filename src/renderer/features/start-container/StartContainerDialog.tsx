@@ -28,7 +28,7 @@ const TONES: Readonly<Record<NameAnswer['state'], Tone>> = {
 
 const SHOWN_RIVALS = 6;
 
-/** Shows the start of a crashed container: the question about other instances, the wait, and whether its name answers. */
+/** Shows the start of a container: the question about other instances, the wait, and whether its name answers. */
 export function StartContainerDialog(dialog: StartDialog) {
   const say = useSay();
   const { target, step } = dialog;
@@ -111,9 +111,18 @@ function Line({ mark, text }: { readonly mark: ReactNode; readonly text: Message
 }
 
 function Question({ rivals }: { readonly rivals: readonly Rival[] }) {
+  const own = rivals.find(({ kind }) => kind === 'worker' || kind === 'stopped');
+  const others = rivals.filter((rival) => rival !== own);
+  return (
+    <>
+      {own && <Line mark={<Dot tone="warn" />} text={own.message} />}
+      {others.length > 0 && <OtherInstances rivals={others} />}
+    </>
+  );
+}
+
+function OtherInstances({ rivals }: { readonly rivals: readonly Rival[] }) {
   const say = useSay();
-  const worker = rivals.find(({ kind }) => kind === 'worker');
-  if (worker !== undefined) return <Line mark={<Dot tone="warn" />} text={worker.message} />;
   const isCertain = rivals.some(({ kind }) => kind === 'instance');
   return (
     <>

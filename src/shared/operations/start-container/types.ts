@@ -1,5 +1,9 @@
-/** What the window asks and learns when the user starts a crashed container. */
+/** What the window asks and learns when the user starts a container. */
 import type { Message } from '../../text/index.js';
+
+/** Returns whether Docker can start a container in this state. */
+export const hasEnded = (dockerState: string): boolean =>
+  dockerState === 'exited' || dockerState === 'created';
 
 export interface ContainerTarget {
   readonly host: string;
@@ -9,11 +13,11 @@ export interface ContainerTarget {
   readonly name: string;
 }
 
-/** A reason to ask first: another instance of one of the container's services, a place where one may run unseen, or that it is a worker, which may be a job. */
+/** A reason to ask first: another instance of one of the container's services, a place where one may run unseen, that it is a worker, which may be a job, or that it has not crashed. */
 export interface Rival {
   /** Identifies it in the user's confirmation. */
   readonly key: string;
-  readonly kind: 'instance' | 'unread' | 'worker';
+  readonly kind: 'instance' | 'unread' | 'worker' | 'stopped';
   readonly message: Message;
 }
 

@@ -14,8 +14,7 @@ import { useDocument, validText } from '../../../stores/document.js';
 import { useIsShown } from '../../../stores/tabs.js';
 import { Address } from '../../../ui/Address.js';
 import { ActionButton } from '../../../ui/buttons.js';
-import { CrashButtons } from '../../../ui/CrashButtons.js';
-import { ContainerDetails, LogsButton } from '../../../ui/container/ContainerDetails.js';
+import { ContainerButtons, ContainerDetails } from '../../../ui/container/ContainerDetails.js';
 import { StateMark, toneOfState } from '../../../ui/container/StateMark.js';
 import { Paged } from '../../../ui/Paged.js';
 import { withCode } from '../../../ui/with-code.js';
@@ -94,11 +93,7 @@ export function RowDetails({ row, replicas, table, liveState }: RowDetailsProps)
           <LogTail key={`${container.id} ${container.state}`} host={host} name={name} />
         )}
         <div className={styles.buttons}>
-          {crash ? (
-            <CrashButtons host={host} container={crash} />
-          ) : (
-            container && <LogsButton host={host} name={name} />
-          )}
+          <ContainerButtons host={host} workload={replica} />
           {isInCatalog && (
             <ActionButton
               label={msg`Show in the catalog`}

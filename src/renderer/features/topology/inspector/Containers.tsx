@@ -13,8 +13,7 @@ import { useDocument } from '../../../stores/document.js';
 import { useHostContainers } from '../../../stores/host-containers.js';
 import { useLive } from '../../../stores/live.js';
 import { useNodeWorkloads } from '../../../stores/workloads.js';
-import { CrashButtons } from '../../../ui/CrashButtons.js';
-import { ContainerDetails, LogsButton } from '../../../ui/container/ContainerDetails.js';
+import { ContainerButtons, ContainerDetails } from '../../../ui/container/ContainerDetails.js';
 import { StateMark } from '../../../ui/container/StateMark.js';
 import { Paged } from '../../../ui/Paged.js';
 import { useSentence } from '../../../ui/problem-text.js';
@@ -90,7 +89,7 @@ function Listed({ listing }: { readonly listing: SeenContainers }) {
       ))}
       <Paged items={containers} step={STEP}>
         {([name, workloads]) => {
-          const [{ listed, crash }] = workloads;
+          const [{ listed }] = workloads;
           const worst = worstOf(workloads);
           return (
             <div
@@ -104,11 +103,7 @@ function Listed({ listing }: { readonly listing: SeenContainers }) {
                 <span className={styles.name}>
                   <strong>{name}</strong> <small>{say(stateText(worst))}</small>
                 </span>
-                {crash ? (
-                  <CrashButtons container={crash} host={host} />
-                ) : (
-                  listed && <LogsButton host={host} name={name} />
-                )}
+                <ContainerButtons host={host} workload={workloads[0]} />
               </div>
               {listed && (
                 <div className={styles.body}>
