@@ -61,10 +61,14 @@ interface UiStore {
   readonly focusField: { readonly path: string } | null;
   /** Item to bring into view on the canvas; null once the canvas has shown it. */
   readonly reveal: Selected | null;
+  /** The canvas is to show the whole drawing; false once it has. */
+  readonly wantsFit: boolean;
   readonly exportFormat: ExportFormat | 'png' | 'svg';
   show(view: View): void;
   showExport(format: UiStore['exportFormat']): void;
   select(selection: readonly Selected[]): void;
+  /** Selects items, and opens the inspector on them. */
+  inspect(selection: readonly Selected[]): void;
   openDrawer(tab: DrawerTab): void;
   toggleDrawer(tab?: DrawerTab): void;
   toggleInspector(): void;
@@ -88,10 +92,12 @@ export const useUi = create<UiStore>((set, get) => ({
   yamlTarget: null,
   focusField: null,
   reveal: null,
+  wantsFit: false,
   exportFormat: 'scripts',
   show: (view) => set({ view }),
   showExport: (exportFormat) => set({ view: 'export', exportFormat }),
   select: (selection) => set({ selection }),
+  inspect: (selection) => set({ selection, inspectorOpen: true }),
   openDrawer: (drawer) => set({ drawer, drawerOpen: true }),
   toggleDrawer: (tab) => {
     const { drawer, drawerOpen } = get();

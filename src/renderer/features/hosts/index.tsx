@@ -36,6 +36,7 @@ function AddHostsDialog({ tab }: { readonly tab: SourceName }) {
     attempt(() => {
       const joining = hosts.map((host) => ({ ...shared, ...host }));
       useDocument.getState().edit((text) => joinHosts(text, joining, deployedDatacenters()));
+      useUi.setState({ wantsFit: true });
       closeDialog();
       notify(
         plural(

@@ -203,7 +203,7 @@ const HostItem = memo(function HostItem({ name, written, index, node, free, onMe
       draggable
       onDragStart={(event: DragEvent) => beginDrag(event.dataTransfer, { kind: 'host', host: name })}
       onDragEnd={endDrag}
-      onClick={() => useUi.setState({ selection: [{ kind: 'host', host: index }], inspectorOpen: true })}
+      onClick={() => useUi.getState().inspect([{ kind: 'host', host: index }])}
       onDoubleClick={() => placeHost(name)}
       onContextMenu={openMenu}
       onKeyDown={onKeyDown}

@@ -48,6 +48,20 @@ describe('cards with lists', () => {
     },
   );
 
+  it.each([
+    ['beside a tall drawing', { x: 104, y: 96 }, true],
+    ['below a wide one', { x: 400, y: 0 }, false],
+  ])('put an added host %s', (_title, step, isBeside) => {
+    const { draft } = readModel(documentOf(4));
+    const drawn = arrange(draft, {})[0]?.nodes.slice(0, 3) ?? [];
+    const layout = Object.fromEntries(
+      drawn.map(({ id }, i) => [id, { x: 24 + i * step.x, y: 48 + i * step.y }]),
+    );
+    const [, , last, added] = withLists(draft, layout)[0]?.nodes ?? [];
+    if (last === undefined || added === undefined) throw new Error('a card is missing');
+    expect([added.x > last.x + last.width, added.y > last.y]).toEqual([isBeside, !isBeside]);
+  });
+
   it('make room wherever small cards were put, keep their order, and then stay', () => {
     const place = fc.record({ x: fc.integer({ min: 3, max: 150 }), y: fc.integer({ min: 6, max: 100 }) });
     const drafts = [documentOf(8), documentOf(20), documentOf(14, 2)].map((text) => readModel(text).draft);

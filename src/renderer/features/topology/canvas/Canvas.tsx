@@ -41,7 +41,7 @@ import { useDocument } from '../../../stores/document.js';
 import { useUi } from '../../../stores/ui.js';
 import { isNarrow } from '../panels.js';
 import styles from '../topology.module.css';
-import { drop, unfoldDetails } from './actions.js';
+import { drop, selectWithDetails } from './actions.js';
 import { ContextMenu, type MenuPosition, openMenuByKey } from './ContextMenu.js';
 import { areaSummary, servicesSummary } from './card/card-text.js';
 import { NodeCard } from './card/NodeCard.js';
@@ -76,12 +76,13 @@ const strokeOf = (node: FlowNode): string =>
 type Pointer = MouseEvent | globalThis.MouseEvent | TouchEvent;
 
 /** The inspector starts closed in a narrow window and for a deployed cluster. A click on a card opens it, and keeps the card in view. */
-function showDetails({ shiftKey, ctrlKey, metaKey, target }: MouseEvent, { id, data }: FlowNode): void {
+function showDetails({ shiftKey, ctrlKey, metaKey, target }: MouseEvent, node: FlowNode): void {
+  const { id, data } = node;
   const selectsMore = shiftKey || ctrlKey || metaKey;
   const isOnButton = target instanceof Element && target.closest('button') !== null;
   const isGhost = data.kind === 'card' && data.ghost;
   if (selectsMore || isOnButton || isGhost) return;
-  useUi.setState({ inspectorOpen: true });
+  useUi.getState().inspect(selectedBy([{ ...node, selected: true }]));
   if (data.kind === 'card' && isNarrow()) useCanvas.getState().show(id);
 }
 
@@ -136,7 +137,7 @@ export function Canvas({ tools }: { readonly tools: boolean }) {
     if (!event.currentTarget.contains(event.target as Node)) return;
     const isOnItem = event.target instanceof Element && event.target.matches('.react-flow__node');
     if (event.key === 'Escape') select([]);
-    else if (event.key === ' ' && isOnItem) unfoldDetails();
+    else if (event.key === ' ' && isOnItem) selectWithDetails(useUi.getState().selection);
     else openMenuByKey(event);
   };
   return (

@@ -12,7 +12,7 @@ import {
 } from '../../../../shared/topology/index.js';
 import { moveToHost } from '../../../commands/drawn-nodes.js';
 import { attempt, notify } from '../../../commands/notify.js';
-import { useUi } from '../../../stores/ui.js';
+import { type Selected, useUi } from '../../../stores/ui.js';
 import { deployedDatacenters } from '../../../stores/visit.js';
 import { isNarrow } from '../panels.js';
 import { areaIds, areaNear, cardAt, pinned, snap } from './arrange.js';
@@ -23,9 +23,8 @@ import { addToLayout, currentAreas, doc, idOf, place, useCanvas } from './state.
 const ui = () => useUi.getState();
 
 /** A deployed cluster's graph opens without the inspector. In a narrow window it would cover the item. */
-export function unfoldDetails(): void {
-  if (!isNarrow()) useUi.setState({ inspectorOpen: true });
-}
+export const selectWithDetails = (selection: readonly Selected[]): void =>
+  isNarrow() ? ui().select(selection) : ui().inspect(selection);
 
 /** A new card has no list, so it is no higher than a small one. */
 const centred = (at: Position, { width }: Size): Position => ({
@@ -39,8 +38,7 @@ export function goTo(ref: NodeRef, reveal = true): void {
   const area = areaIds(draft)[ref.datacenter];
   const role = draft.datacenters[ref.datacenter]?.nodes[ref.node]?.role;
   if (area !== undefined && role === 'client') useCanvas.getState().expand(area);
-  ui().select([{ kind: 'node', ...ref }]);
-  unfoldDetails();
+  selectWithDetails([{ kind: 'node', ...ref }]);
   const id = idOf(ref);
   if (reveal && id !== undefined) useCanvas.getState().show(id);
 }
@@ -61,8 +59,7 @@ function insertDatacenter(at: Position | undefined): void {
   doc().change({ text });
   const area = currentAreas()[datacenter];
   if (at !== undefined && area !== undefined) addToLayout({ [area.id]: { x: snap(at.x), y: snap(at.y) } });
-  ui().select([{ kind: 'datacenter', datacenter }]);
-  unfoldDetails();
+  selectWithDetails([{ kind: 'datacenter', datacenter }]);
   if (area !== undefined) useCanvas.getState().show(area.id);
 }
 

@@ -104,6 +104,28 @@ function aroundMoved(nodes: readonly PlacedNode[], layout: Layout): readonly Pla
   });
 }
 
+/** A window is wider than high, so a card that would lengthen a tall drawing by hand goes beside it. */
+function besideTall(nodes: readonly PlacedNode[], layout: Layout): readonly PlacedNode[] {
+  const isAdded = ({ id, height }: PlacedNode): boolean =>
+    layout[id] === undefined && height !== COMPACT.height;
+  const byHand = nodes.filter(({ id }) => layout[id] !== undefined);
+  if (byHand.length === 0) return nodes;
+  const right = Math.max(...byHand.map(({ x, width }) => x + width));
+  const bottom = Math.max(...byHand.map(({ y, height }) => y + height));
+  if (bottom <= right) return nodes;
+  const lengthens = ({ y, height }: PlacedNode): boolean => y + height > bottom;
+  const movers = new Set(nodes.filter((node) => isAdded(node) && lengthens(node)));
+  const taken: Box[] = nodes.filter((node) => !movers.has(node));
+  return nodes.map((node) => {
+    if (!movers.has(node)) return node;
+    const corner = { x: snap(right + LINK_GAP), y: HEADER };
+    const spot = freeSpot({ ...node, ...corner }, taken, gapFor(node, nodes), corner);
+    const moved = { ...node, x: snap(spot.x), y: snap(spot.y) };
+    taken.push(moved);
+    return moved;
+  });
+}
+
 /** Positions that were set by hand may date from when the cards were small. */
 function withRoom(nodes: readonly PlacedNode[], layout: Layout): readonly PlacedNode[] {
   const moved = new Map(
@@ -139,7 +161,7 @@ function placeArea(
       y: given?.y ?? snap(slot.y + HEADER),
     };
   });
-  const nodes = aroundMoved(card === CARD ? wanted : withRoom(wanted, layout), layout);
+  const nodes = besideTall(aroundMoved(card === CARD ? wanted : withRoom(wanted, layout), layout), layout);
   const shown = collapsed ? nodes.filter((node) => node.draft.role !== 'client') : nodes;
   const right = Math.max(0, ...shown.map((node) => node.x + node.width));
   const bottom = Math.max(0, ...shown.map((node) => node.y + node.height));

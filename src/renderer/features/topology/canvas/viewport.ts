@@ -50,6 +50,16 @@ export function useCanvasView(current: boolean): void {
     });
     return () => cancelAnimationFrame(frame);
   }, [lists, fit]);
+  const wantsFit = useUi((state) => state.wantsFit);
+  useEffect(() => {
+    if (!wantsFit || !ready || !current) return;
+    // React Flow has the added cards one frame later.
+    const frame = requestAnimationFrame(() => {
+      useUi.setState({ wantsFit: false });
+      fit({ readable: true });
+    });
+    return () => cancelAnimationFrame(frame);
+  }, [wantsFit, ready, current, fit]);
   /** Returns whether a card or an area is completely visible. */
   const isWhole = useCallback(
     (id: string): boolean => {
