@@ -13,6 +13,7 @@ import { msg, plural } from '../../../../shared/text/index.js';
 import { useSay } from '../../../i18n/index.js';
 import { useLive } from '../../../stores/live.js';
 import { StateMark, toneOfState } from '../../../ui/container/StateMark.js';
+import { LongName } from '../../../ui/LongName.js';
 import styles from './table.module.css';
 
 export function ColumnTitle({ column }: { readonly column: TableColumn }) {
@@ -36,7 +37,7 @@ export function RowTitle({ row }: { readonly row: TableRow }) {
   return (
     <>
       <span className={styles.name} title={name + domain + port}>
-        <strong>{name}</strong>
+        <LongName name={name} />
         <small className={styles.domain}>{domain}</small>
         <small>{port}</small>
       </span>{' '}
@@ -60,14 +61,20 @@ export function Cell({ cell, isCount }: { readonly cell: TableCell; readonly isC
   const total = cell.replicas.length;
   const emphasis = isFailure(state) ? `${toneOfState(state)} ${styles.strong}` : 'muted';
   return (
-    <span className={styles.cell} data-quiet={isQuiet} title={`${say(words)} ${tags}`}>
+    <span
+      className={styles.cell}
+      data-quiet={isQuiet}
+      title={[say(words), count, tags].filter(Boolean).join(' · ')}
+    >
       <StateMark state={state} />
       {isCount && (
         <span className={styles.count}>{say(plural(total, msg`1 instance`, msg`${total} instances`))} </span>
       )}
-      <span className={isQuiet ? 'visually-hidden' : emphasis}>{say(words)} </span>
-      <span className={styles.tags}>{tags}</span>
-      {count !== '' && <small> {count}</small>}
+      <span className={styles.words}>
+        <span className={isQuiet ? 'visually-hidden' : emphasis}>{say(words)} </span>
+        {count !== '' && <small className={styles.replicas}>{count} </small>}
+        <span className={styles.tags}>{tags}</span>
+      </span>
     </span>
   );
 }

@@ -21,7 +21,9 @@ import styles from './table.module.css';
 const ROW_HEIGHT = 28;
 const HEAD_HEIGHT = 42;
 /** More columns than this need the whole width of the page. */
-const NARROW_COLUMNS = 4;
+const NARROW_COLUMNS = 2;
+/** Up to this many columns have room for the longest state, also beside the panel. More would make the table scroll. */
+const ROOMY_COLUMNS = 4;
 
 /** Returns the attributes of a cell that opens the panel. */
 const opening = (own: Choice, chosen: Choice | null) => ({
@@ -80,7 +82,8 @@ export function Grid({ columns, rows }: Table) {
     event.preventDefault();
   };
 
-  const tracks = columns.map(({ kind }) => (kind === 'hosts' ? 'minmax(240px, 3fr)' : 'minmax(92px, 1fr)'));
+  const hostTrack = columns.length <= ROOMY_COLUMNS ? 'minmax(140px, 1fr)' : 'minmax(92px, 1fr)';
+  const tracks = columns.map(({ kind }) => (kind === 'hosts' ? 'minmax(240px, 3fr)' : hostTrack));
   const headCursor = y === HEAD ? x : undefined;
   return (
     <table

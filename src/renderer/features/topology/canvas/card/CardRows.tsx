@@ -6,6 +6,7 @@ import { useSay } from '../../../../i18n/index.js';
 import { useUi } from '../../../../stores/ui.js';
 import { CrashButtons } from '../../../../ui/CrashButtons.js';
 import { StateMark, toneOfState } from '../../../../ui/container/StateMark.js';
+import { LongName } from '../../../../ui/LongName.js';
 import { useAge } from '../../../../ui/last-known.js';
 import type { CardData } from '../graph.js';
 import { type CardList, hasFoot, type Row, type RowReach } from './card-rows.js';
@@ -51,8 +52,8 @@ function CardRow({ row, host }: { readonly row: Row; readonly host: string | und
       <div className={styles.line} title={words} aria-hidden>
         <StateMark state={state} size={12} />
         <span className={styles.name}>
-          <strong>{name}</strong>
-          <span className="mono">{rest}</span>
+          <LongName name={name} />
+          <span className="mono truncate">{rest}</span>
         </span>
         {replicas > 1 && affected === replicas && <span className={styles.note}>×{replicas}</span>}
         {!isAllPassing && <span className={styles.state}>{rowState(row, say)}</span>}
@@ -111,10 +112,7 @@ function CrashLine({ host, crash, isNamed }: CrashLineProps) {
 function Foot({ data, list }: { readonly data: CardData; readonly list: CardList }) {
   const say = useSay();
   const [tone, text] = footText(list);
-  const open = (): void => {
-    useUi.getState().select([{ kind: 'node', ...data.ref }]);
-    useUi.setState({ inspectorOpen: true });
-  };
+  const open = (): void => useUi.getState().inspect([{ kind: 'node', ...data.ref }]);
   return (
     <button
       type="button"

@@ -2,6 +2,7 @@
 
 import type { Crash } from '../../../../../shared/capabilities/registrar/live/crashes.js';
 import { stateText } from '../../../../../shared/capabilities/registrar/live/state-text.js';
+import { rowKeyOf } from '../../../../../shared/capabilities/registrar/live/table-columns.js';
 import {
   isFailure,
   STATES,
@@ -100,13 +101,11 @@ function restOf(
   return first === undefined ? '' : `:${first}${others.length === 0 ? '' : ` +${others.length}`}`;
 }
 
-const keyOf = ({ isService, name }: Workload): string => `${isService} ${name}`;
-
 function rowOf(replicas: readonly [Workload, ...Workload[]], context: ListContext): Row {
   const [{ name, isService, container }] = replicas;
   const worst = worstOf(replicas);
   return {
-    key: keyOf(replicas[0]),
+    key: rowKeyOf(replicas[0]),
     name: !isService && replicas.length === 1 ? (container ?? name) : name,
     isService,
     rest: restOf(replicas, context),
@@ -135,7 +134,7 @@ const byName = new Intl.Collator('en', { numeric: true });
 export const linesOf = ({ crash }: Row): number => (crash === undefined ? 1 : 2);
 
 export function listOf(workloads: readonly Workload[], context: ListContext): CardList {
-  const all = [...groupBy(workloads, keyOf).values()]
+  const all = [...groupBy(workloads, rowKeyOf).values()]
     .map((replicas) => rowOf(replicas, context))
     .sort(
       (a, b) =>
