@@ -8,7 +8,7 @@ import styles from './export.module.css';
 
 interface StepsProps {
   readonly steps: readonly ExportStep[];
-  /** The format starts the containers that Raftyard would. */
+  /** The format starts the containers that Raftyard would, and the cluster is not known to run yet. */
   readonly canTakeOver: boolean;
 }
 

@@ -26,6 +26,7 @@ import { useAction } from '../../lib/tasks.js';
 import { useDocument } from '../../stores/document.js';
 import { ensureSaved } from '../../stores/file.js';
 import { useUi } from '../../stores/ui.js';
+import { useVisit } from '../../stores/visit.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { CreateCaDialog } from '../../ui/CreateCaDialog.js';
 import { InvalidDocument } from '../../ui/InvalidDocument.js';
@@ -64,6 +65,7 @@ export function ExportView() {
   const { showExport, goToField } = useUi.getState();
   const [style, setStyle] = useState<'robust' | 'classic' | null>(null);
   const isUnsaved = useDocument(({ path }) => path === null);
+  const isDeployed = useVisit((visit) => visit.isDeployed);
   const chosen = style ?? topology?.bootstrap ?? 'robust';
   const text = useDocument((state) => state.text);
   const { data: logins } = useRead(['export-logins', text], () => call('export:logins', { text }), {
@@ -140,7 +142,9 @@ export function ExportView() {
         ) : (
           <Preview
             files={files}
-            steps={steps.length > 0 && <Steps steps={steps} canTakeOver={format !== 'config'} />}
+            steps={
+              steps.length > 0 && <Steps steps={steps} canTakeOver={format !== 'config' && !isDeployed} />
+            }
           />
         )}
         <CreateCaDialog />
