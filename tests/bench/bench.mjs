@@ -1,12 +1,13 @@
 #!/usr/bin/env node
 /**
  * npm run bench [-- --rounds N] [--only PART] [--sizes N,N] [--consul FILE] [--registrator FILE] [--caddy FILE] [--traefik FILE]
- * [--haproxy FILE] [--keep]: runs the PARTS below, each figure beside its comparison, on a practice range of its own.
+ * [--haproxy FILE] [--against CHECKOUT] [--keep]: runs the PARTS below, each figure beside its comparison, on a practice range of its own.
  * Five rounds or more write the results to docs, unless --sizes replaces the numbers of hosts of `planning` or `fleet`.
+ * With --against, `idle-window` takes turns with the app of another checkout, which must be built.
  * Targets, ratios and breakdowns are printed to the terminal only. Exit code 1 when one is missed.
  */
 import { randomUUID } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -51,6 +52,7 @@ function options() {
         keep: { type: 'boolean' },
         only: { type: 'string' },
         sizes: { type: 'string' },
+        against: { type: 'string' },
         registrator: { type: 'string' },
         caddy: { type: 'string' },
         traefik: { type: 'string' },
@@ -75,11 +77,15 @@ function options() {
       throw new Error('--sizes needs --only planning or --only fleet');
     if (sizes?.some((size) => !Number.isInteger(size) || size < 4))
       throw new Error('--sizes are whole numbers from 4');
+    if (values.against !== undefined && only !== 'idle-window')
+      throw new Error('--against needs --only idle-window');
+    if (values.against !== undefined && !existsSync(join(values.against, 'dist', 'renderer')))
+      throw new Error('--against is the folder of a checkout that has been built');
     if (only === 'proxies') proxyPrograms(values);
     return { ...values, only, sizes, rounds: Number(values.rounds), keep: values.keep === true };
   } catch (error) {
     throw new Stop(
-      `${error.message}\nUsage: npm run bench [-- --rounds N] [--only PART] [--sizes N,N] [--consul FILE] [--registrator FILE] [--caddy FILE] [--traefik FILE] [--haproxy FILE] [--keep]`,
+      `${error.message}\nUsage: npm run bench [-- --rounds N] [--only PART] [--sizes N,N] [--consul FILE] [--registrator FILE] [--caddy FILE] [--traefik FILE] [--haproxy FILE] [--against CHECKOUT] [--keep]`,
     );
   }
 }
@@ -132,6 +138,10 @@ const PARTS = {
   async idle(hostsOf, _folder, rounds) {
     const hosts = await hostsOf(3);
     return (await import('./lib/idle.mjs')).idlePart(hosts, givenImage(hosts), rounds);
+  },
+  async 'idle-window'(hostsOf, _folder, rounds, _rangeTopology, { against }) {
+    const hosts = await hostsOf(4);
+    return (await import('./lib/idle-window.mjs')).idleWindowPart(hosts, givenImage(hosts), rounds, against);
   },
   'open-clusters': async (_hostsOf, folder, rounds) =>
     (await import('./lib/open-clusters.mjs')).openClustersPart(folder, rounds),

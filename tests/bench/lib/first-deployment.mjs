@@ -22,7 +22,7 @@ async function measure(work) {
   return { wall: performance.now() - began, busy: busyMs() - busy };
 }
 
-/** Writes and plans the default cluster, less some keys and with others. Returns functions that apply it and make a token, and its journal's path. */
+/** Writes and plans the default cluster, less some keys and with others. Returns functions that apply it and make a token, and the paths of its files. */
 export async function initCluster(hosts, image, withoutKeys = [], furtherKeys = {}) {
   const home = mkdtempSync(join(hosts.folder, 'home-'));
   const env = { ...process.env, RAFTYARD_HOME: home };
@@ -52,6 +52,9 @@ export async function initCluster(hosts, image, withoutKeys = [], furtherKeys = 
   return {
     apply: () => run('apply', document, '--yes', ...vault),
     token: async () => (await run('token', document, '--yes', ...vault)).trim(),
+    home,
+    document,
+    passphrase,
     journal: join(home, 'journal', `${written.id}.jsonl`),
   };
 }
