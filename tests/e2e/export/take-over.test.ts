@@ -78,4 +78,7 @@ it('saves the document before the secrets, and later stores it on the running se
   expect(await onHost(started)).toBe(before);
   await plan.make();
   await page.getByText('The hosts match the document.', { exact: true }).waitFor();
+  await new MainPage(app).show('Export');
+  await page.getByTestId('export-steps').waitFor();
+  await page.getByTestId('take-over').waitFor({ state: 'detached' });
 });
