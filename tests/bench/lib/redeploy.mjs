@@ -6,7 +6,7 @@ import { runnerImport } from 'vite';
 import { heading, root } from '../../../scripts/lib/run.mjs';
 import { initCluster, joinSwarm, leaveSwarm, openSwarmPorts } from './first-deployment.mjs';
 import { waitFor } from './registering.mjs';
-import { median, s, section, series, within } from './report.mjs';
+import { median, range, s, section, total, within } from './report.mjs';
 
 const PLUGIN = '/usr/local/lib/docker/cli-plugins/docker-compose';
 const FOLDER = '/srv/web';
@@ -14,14 +14,20 @@ const UP = 'docker compose up -d --no-deps web';
 const WAIT_MS = 10_000;
 /** Longer than the clients keep an answer. */
 const MARGIN_MS = 6000;
-const RECOVERY_GOAL_SECONDS = 10;
 
 const typed = async (path) => (await runnerImport(join(root, path))).module;
 
-const composeFile = (image, host, labels) => `services:
+const APPLICATION = {
+  file: 'shipping.cjs',
+  text: readFileSync(new URL('shipping.cjs', import.meta.url), 'utf8'),
+  args: ['serve'],
+  labels: { SERVICE_NAME: 'web', SERVICE_CHECK_HTTP: '/' },
+};
+
+const composeFile = (image, host, { file, args, labels }) => `services:
   web:
     image: ${image}
-    command: [node, /app/shipping.cjs, serve]
+    command: ${JSON.stringify(['node', `/app/${file}`, ...args])}
     volumes: ["${FOLDER}:/app:ro"]
     hostname: ${host.name}
     network_mode: bridge
@@ -50,6 +56,7 @@ class Shipping {
   #version = 0;
   /** The milliseconds that `redeploy` took beyond its wait, the command and the application's start. */
   overheads = [];
+  folder = FOLDER;
 
   constructor(hosts, image) {
     this.hosts = hosts;
@@ -62,14 +69,13 @@ class Shipping {
     return this.hosts.ssh(host, command, { shared: true, input });
   }
 
-  async equip(labels = { SERVICE_NAME: 'web', SERVICE_CHECK_HTTP: '/' }) {
+  async equip(application) {
     const { COMPOSE, condaFile } = await typed('tests/support/conda.ts');
     const compose = readFileSync(await condaFile(COMPOSE, 'bin/docker-compose'));
-    const program = readFileSync(new URL('shipping.cjs', import.meta.url));
     for (const host of this.hosts.list) {
       await this.on(host, `install -D -m 755 /dev/stdin ${PLUGIN}`, compose);
-      await this.on(host, `install -D -m 644 /dev/stdin ${FOLDER}/shipping.cjs`, program);
-      await this.on(host, `cat >${FOLDER}/compose.yaml`, composeFile(this.image, host, labels));
+      await this.on(host, `install -D -m 644 /dev/stdin ${FOLDER}/${application.file}`, application.text);
+      await this.on(host, `cat >${FOLDER}/compose.yaml`, composeFile(this.image, host, application));
     }
   }
 
@@ -154,14 +160,6 @@ class Shipping {
   }
 }
 
-const total = (values) => values.reduce((sum, value) => sum + value, 0);
-
-function range(values, digits = 0) {
-  if (values.length === 0) return 'not run';
-  const [least, most] = [Math.min(...values), Math.max(...values)].map((value) => value.toFixed(digits));
-  return least === most ? least : `${least}–${most}`;
-}
-
 const column = (counts, key) => counts.map((count) => count[key]);
 
 async function newShipping(hosts) {
@@ -183,7 +181,7 @@ export async function redeployPart(hosts, consul, rounds) {
   };
   try {
     await (await initCluster(hosts, consul)).apply();
-    await shipping.equip();
+    await shipping.equip(APPLICATION);
     await shipping.atOnce();
     const own = [
       await measure('**`redeploy`, in turn**', () => shipping.inTurn()),
@@ -226,45 +224,16 @@ Beyond its wait, the command and the application's start, \`redeploy\` takes ${s
 
 /** The part `proxies` of the bench. @param programs the file of each proxy */
 export async function proxiesPart(hosts, consul, rounds, programs) {
-  const { measureCallers, webLabels } = await typed('tests/bench/proxies/main.ts');
+  const { measureProxies } = await typed('tests/bench/proxies/main.ts');
   const shipping = await newShipping(hosts);
   try {
     const applications = [{ name: 'traefik', hosts: [shipping.third.name] }];
     const cluster = await initCluster(hosts, consul, [], { applications });
     await cluster.apply();
-    await shipping.equip(webLabels());
-    await shipping.release();
-    const callers = await measureCallers({
-      range: hosts.range,
-      programs,
-      rounds,
-      nodeImage: shipping.image,
-      token: await cluster.token(),
-      release: () => shipping.release(),
-    });
-    const verdicts = callers.flatMap(({ title, releases, follower, leader }) => [
-      within(`${title}: failed in releases`, total(column(releases, 'failed')), 0, 'requests'),
-      within(
-        `${title}: healed after a silent host`,
-        Math.max(...column([...follower, ...leader], 'healedSeconds')),
-        RECOVERY_GOAL_SECONDS,
-        's',
-        1,
-      ),
-    ]);
-    const rows = callers.map(({ title, releases, follower, leader }) => {
-      const lost = `${total(column(releases, 'failed'))} of ${total(column(releases, 'sent'))}`;
-      const silent = (key, digits) =>
-        series([follower, leader], (events) => range(column(events, key), digits));
-      return `| ${title} | ${lost} | ${silent('failed', 0)} | ${silent('healedSeconds', 1)} |`;
-    });
-    const body = `The guide's proxies run on a third host, in front of the application above, on Consul ${consul.split(':').at(-1)}. Each row stands for 10 requests a second, GET and POST, with
-keep-alive and a timeout of 5 s. After each release, one of the application's hosts goes silent, in turn a follower and the leader. *Healed* is the time
-until the last request that failed or took a second. A pool can lose a request as the stopping application closes its idle connections.
-
-| Caller | Failed in ${rounds} releases | Silent follower / leader: failed | Healed, s |
-|---|---|---|---|
-${rows.join('\n')}`;
+    const consulVersion = consul.split(':').at(-1);
+    const token = await cluster.token();
+    const setting = { range: hosts.range, consulVersion, programs, rounds, shipping, token };
+    const { verdicts, body } = await measureProxies(setting);
     return section(
       'proxies --consul FILE --caddy FILE --traefik FILE --haproxy FILE',
       'Proxies and pools',

@@ -1,5 +1,5 @@
 /** Types for tests in TypeScript; the code and its explanations are in report.mjs. */
-interface Verdict {
+export interface Verdict {
   readonly what: string;
   readonly ratio: string;
   readonly target: string;
@@ -11,6 +11,9 @@ interface Result {
   readonly title: string;
   readonly text: string;
 }
+export function total(values: readonly number[]): number;
+export function range(values: readonly number[], digits?: number): string;
+export function within(what: string, value: number, most: number, unit: string, digits?: number): Verdict;
 export function section(part: string, title: string, verdicts: readonly Verdict[], body: string): Result;
 export function row(
   part: string,

@@ -9,6 +9,15 @@ export function median(values) {
   return sorted.length % 2 === 1 ? sorted[half] : (sorted[half - 1] + sorted[half]) / 2;
 }
 
+export const total = (values) => values.reduce((sum, value) => sum + value, 0);
+
+/** Renders the lowest and the highest value. */
+export function range(values, digits = 0) {
+  if (values.length === 0) return 'not run';
+  const [least, most] = [Math.min(...values), Math.max(...values)].map((value) => value.toFixed(digits));
+  return least === most ? least : `${least}–${most}`;
+}
+
 export const s = (ms) => (ms / 1000).toFixed(2);
 
 function spread(values) {

@@ -1,4 +1,4 @@
-/** The application and the client of the parts `redeploy` and `proxies`: `node shipping.cjs serve`, or `node shipping.cjs call NAME PORT`. */
+/** The application and the client of the part `redeploy`: `node shipping.cjs serve`, or `node shipping.cjs call NAME PORT`. */
 const { resolve4 } = require('node:dns/promises');
 const { createServer, get } = require('node:http');
 const { hostname } = require('node:os');

@@ -1,60 +1,80 @@
 /** The host that runs the proxies, and the container that calls them. */
 import { spawn, spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import Docker from 'dockerode';
-import { transformWithOxc } from 'vite';
 import { execInHost } from '../../../src/main/range/exec.js';
 import type { Machine } from '../../lifecycle/machine.js';
 import { until } from '../../support/until.js';
-import type { Attempt } from './caller.js';
-import { CADDY_AUTHORITY, DOMAIN, FOLDER, type ProxyName, type Recipe, recipes } from './recipes.js';
+import type { Attempt, Caller, Plan } from './caller.js';
+import { programText } from './program.js';
+import { DOMAIN, FOLDER, type ProxyName, type Recipe, type RecipeName, recipes } from './recipes.js';
 
-const CALLER = 'tests/bench/proxies/caller.ts';
+const AUTHORITIES = `${FOLDER}/authorities.crt`;
 const LOG = `${FOLDER}/attempts.jsonl`;
 
-export interface Caller {
-  readonly title: string;
-  readonly url: string;
-}
-
-export const POOL: Caller = { title: 'Node’s `fetch`, no proxy', url: 'http://web.service.consul:8080/' };
+const attemptsIn = (lines: string): Attempt[] => (lines.match(/.+/g) ?? []).map((line) => JSON.parse(line));
 
 export class Front {
-  readonly #attempts: Attempt[] = [];
+  #attempts: Attempt[] = [];
 
-  constructor(readonly machine: Machine) {}
+  constructor(
+    readonly machine: Machine,
+    readonly nodeImage: string,
+  ) {}
 
-  /** Starts the proxies and the requests, and returns the callers. */
-  async start(programs: Readonly<Record<ProxyName, string>>, nodeImage: string): Promise<Caller[]> {
+  /** Starts the proxies, and returns a caller of each. */
+  async start(
+    programs: Readonly<Record<ProxyName, string>>,
+    webAddresses: readonly string[],
+  ): Promise<Record<RecipeName, Caller>> {
     const bridge = await this.machine.run(
       `docker network inspect -f '{{(index .IPAM.Config 0).Gateway}}' bridge`,
     );
-    const callers: Caller[] = [];
-    for (const [name, recipe] of Object.entries(recipes(bridge)))
-      callers.push(await this.#startProxy(name, resolve(programs[name as ProxyName]), recipe));
-    callers.push(POOL);
-    await until('Caddy’s certificate authority', 60_000, async () => {
-      await this.machine.run(`test -s ${CADDY_AUTHORITY}`);
-      return true;
-    });
-    const { code } = await transformWithOxc(readFileSync(CALLER, 'utf8'), CALLER);
-    await this.#write(`${FOLDER}/caller.mjs`, code);
-    await this.machine.run(`docker run -d --name caller -v ${FOLDER}:${FOLDER} -e NODE_EXTRA_CA_CERTS=${CADDY_AUTHORITY} \\
-      --add-host ${DOMAIN}:${this.machine.address} ${nodeImage} node ${FOLDER}/caller.mjs ${callers.map(({ url }) => url).join(' ')}
-      docker logs -f caller >${LOG} 2>/dev/null </dev/null &`);
-    return callers;
+    for (const [name, file] of Object.entries(programs)) await this.#importImage(`bench/${name}`, file);
+    await this.#write(`${FOLDER}/caller.mjs`, await programText('caller'));
+    const all = recipes(bridge, webAddresses);
+    const start = (name: RecipeName) =>
+      this.#startProxy(name, resolve(programs[all[name].program]), all[name]);
+    return {
+      caddy: await start('caddy'),
+      fixed: await start('fixed'),
+      traefik: await start('traefik'),
+      haproxy: await start('haproxy'),
+    };
   }
 
-  async #startProxy(name: string, program: string, recipe: Recipe): Promise<Caller> {
+  async #startProxy(name: RecipeName, file: string, recipe: Recipe): Promise<Caller> {
     const folder = `${FOLDER}/${name}`;
-    await this.#importImage(`bench/${name}`, program);
     await this.#write(`${folder}/config`, recipe.config);
     const printed = await this.machine.run(`set -e
-      docker run -d --name ${name} -v ${FOLDER}:${FOLDER} -w ${folder} ${recipe.dockerOptions} bench/${name} ${program} ${recipe.args} >/dev/null
-      docker exec ${name} ${program} ${recipe.versionArgs} || { docker logs ${name}; exit 1; }`);
+      docker run -d --name ${name} -v ${FOLDER}:${FOLDER} -w ${folder} ${recipe.dockerOptions} bench/${recipe.program} ${file} ${recipe.args} >/dev/null
+      docker exec ${name} ${file} ${recipe.versionArgs} || { docker logs ${name}; exit 1; }`);
+    if (recipe.authority !== undefined) await this.#trust(recipe.authority);
     const [version = 'of unknown version'] = /\d+\.\d+\.\d+/.exec(printed) ?? [];
-    return { title: `${recipe.title} ${version}`, url: recipe.url };
+    return { title: recipe.title(version), url: recipe.url };
+  }
+
+  #trust(authority: string): Promise<void> {
+    return until(`the certificate authority ${authority}`, 60_000, async () => {
+      await this.machine.run(`test -s ${authority} && cat ${authority} >>${AUTHORITIES}`);
+      return true;
+    });
+  }
+
+  /** Sends the requests of a plan, until {@link stopCalling}. */
+  async startCalling(plan: Plan): Promise<void> {
+    this.#attempts = [];
+    await this.#write(`${FOLDER}/plan.json`, JSON.stringify(plan));
+    await this.machine.run(`docker run -d --name caller -v ${FOLDER}:${FOLDER} -e NODE_EXTRA_CA_CERTS=${AUTHORITIES} \\
+      --add-host ${DOMAIN}:${this.machine.address} ${this.nodeImage} node ${FOLDER}/caller.mjs ${FOLDER}/plan.json
+      docker logs -f caller >${LOG} 2>/dev/null </dev/null &`);
+  }
+
+  /** Waits for the requests that still hang, and returns all attempts. */
+  async stopCalling(): Promise<Attempt[]> {
+    const exitCode = await this.machine.run('docker stop -t 60 caller >/dev/null && docker wait caller');
+    if (exitCode !== '0') throw new Error(`the caller exited with ${exitCode}`);
+    return attemptsIn(await this.machine.run('docker logs caller && docker rm caller >/dev/null'));
   }
 
   /** Makes an image of a program on this computer and its shared libraries. */
@@ -84,12 +104,12 @@ export class Front {
   async attemptsSince(since: number): Promise<Attempt[]> {
     // The last line may be incomplete, so it is read again next time.
     const lines = await this.machine.run(`tail -n +${this.#attempts.length + 1} ${LOG} | sed '$d'`);
-    for (const line of lines.match(/.+/g) ?? []) this.#attempts.push(JSON.parse(line));
+    this.#attempts.push(...attemptsIn(lines));
     return this.#attempts.filter(({ at }) => at >= since);
   }
 
   async clear(): Promise<void> {
-    await this.machine.run(`docker rm -f caller caddy traefik haproxy
+    await this.machine.run(`docker rm -f caller caddy fixed traefik haproxy
       docker rmi bench/caddy bench/traefik bench/haproxy
       rm -rf ${FOLDER}`);
   }

@@ -5,6 +5,7 @@ import { partName } from '../../bench/lib/part-names.mjs';
 import { row, section, withResult } from '../../bench/lib/report.mjs';
 import { outcomeOf } from '../../bench/proxies/outcome.js';
 import { recipes } from '../../bench/proxies/recipes.js';
+import { type EventKind, type Figures, reportOf } from '../../bench/proxies/report.js';
 
 it.each([
   ['raising', 'deploy'],
@@ -35,25 +36,63 @@ describe('the part proxies', () => {
   });
 
   it('finds the recipes in the guide, and keeps the proxies from calling out', () => {
-    const { caddy, traefik, haproxy } = recipes('192.0.2.1');
+    const { caddy, fixed, traefik, haproxy } = recipes('192.0.2.1', ['192.0.2.12', '192.0.2.13']);
     expect(caddy.config).toMatch(/local_certs.*dynamic srv/s);
+    expect(fixed.config).toMatch(/local_certs.*\{\s+to 192\.0\.2\.12:8080 192\.0\.2\.13:8080\s+lb_policy/s);
     expect(traefik.args).toMatch(/checkNewVersion=false.*sendAnonymousUsage=false.*consulcatalog/);
     expect(haproxy.config).toMatch(/nameserver bridge 192\.0\.2\.1:53.*server-template/s);
   });
 
   it('counts a slow request against the healing, but not as failed', () => {
-    const post = { url: 'http://shop.example/', method: 'POST' };
+    const post = { caller: 'Caddy', method: 'POST' };
     const attempts = [
       { ...post, at: 11_000, ms: 5, error: 'status 502' },
       { ...post, at: 17_500, ms: 1010, host: 'docker02' },
       { ...post, at: 19_000, ms: 5, host: 'docker02' },
     ];
-    expect(outcomeOf(attempts, 10_000)).toEqual({
+    expect(outcomeOf(attempts, { from: 10_000, to: 25_000 })).toEqual({
       sent: 3,
       failed: 1,
       healedSeconds: 7.5,
+      lasts: false,
       errors: ['POST: status 502'],
     });
+    expect(outcomeOf(attempts, { from: 10_000, to: 20_000 }).lasts).toBe(true);
+  });
+
+  const figures = (
+    title: string,
+    failures: Partial<Record<EventKind, number>>,
+    healedSeconds = 5,
+  ): Figures => ({
+    title,
+    outcomes: (['release', 'leader', 'slowMoment', 'databaseOutage'] as const).map((kind) => ({
+      kind,
+      sent: 100,
+      failed: failures[kind] ?? 0,
+      healedSeconds,
+      lasts: false,
+      errors: [],
+    })),
+  });
+
+  it.each([
+    [figures('Caddy', { slowMoment: 2 }), []],
+    [figures('Caddy', { slowMoment: 3 }), ['Caddy: failed in slow moments, against fixed upstreams']],
+    [figures('Caddy', { databaseOutage: 1 }), ['Caddy: failed in database outages, against fixed upstreams']],
+    [figures('Caddy', { release: 1 }), ['Caddy: failed in releases']],
+    [figures('Caddy', {}, 10.1), ['Caddy: healed after a silent host']],
+  ])('holds the guide’s Caddy to its aims, and fixed upstreams to none: %#', (caddy, missed) => {
+    const both = [caddy, figures('Fixed', { release: 9, slowMoment: 2 }, 15)];
+    const titles = { caddy: 'Caddy', fixed: 'Fixed' };
+    const { verdicts } = reportOf({
+      consulVersion: '1.16.3',
+      rounds: 1,
+      titles,
+      oneHost: both,
+      bothHosts: both,
+    });
+    expect(verdicts.filter(({ met }) => !met).map(({ what }) => what)).toEqual(missed);
   });
 });
 
