@@ -66,19 +66,17 @@ function wantedNodes(): Map<string, LiveNode> {
 
 /** Returns what the live state says about each of these hosts. When it changes, the host's containers probably have. */
 function liveFacts(nodes: ReadonlyMap<string, LiveNode>): Map<string, string> {
-  const { services = [], problems = [], crashedWorkers = [] } = useLive.getState().liveState ?? {};
+  const { services = [], problems = [] } = useLive.getState().liveState ?? {};
   const names = new Set([...nodes.values()].map(({ name }) => name));
   const instances = services.flatMap((service) => service.instances.filter(({ node }) => names.has(node)));
   const instancesOn = groupBy(instances, ({ node }) => node);
   const problemsOn = groupBy(problems, ({ host = '' }) => host);
-  const workersOn = groupBy(crashedWorkers, ({ node }) => node);
   const factsOf = (host: string, { name, status, container }: LiveNode) => [
     [name, status, container],
     instancesOn
       .get(name)
       ?.map(({ id, maintenance, checks }) => [id, maintenance, checks.map((check) => check.status)]),
     problemsOn.get(host)?.map((problem) => [problem.code, problem.container]),
-    workersOn.get(name),
   ];
   return new Map([...nodes].map(([host, node]) => [host, JSON.stringify(factsOf(host, node))]));
 }

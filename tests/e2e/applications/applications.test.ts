@@ -144,7 +144,20 @@ it('marks two versions in the table, which works by keyboard', async ({ page, ma
   expect(await findings(page)).toEqual([]);
   await page.keyboard.press('Escape');
   await overview.cell('shop-jobs').and(page.locator(':focus')).waitFor();
-  await onHost('docker rm -f jobs1 jobs2');
+});
+
+it('shows a stop without a refresh, and starts the container after a question', async ({
+  page,
+  overview,
+}) => {
+  await onHost('docker rm -f jobs1; docker stop jobs2');
+  await overview.cellIn('stopped', 'shop-jobs').click();
+  await overview.panel.getByTestId('stopped-start').click();
+  await page.getByTestId('start-anyway').click();
+  await overview.cellIn('running', 'shop-jobs').waitFor();
+  await page.getByTestId('close-start').click();
+  await page.getByTestId('close-panel').click();
+  await onHost('docker rm -f jobs2');
 });
 
 const kill = (name: string): Promise<string> =>

@@ -4,6 +4,7 @@ import type {
   HostContainers,
   ListedContainer,
 } from '../../../src/shared/capabilities/registrar/live/containers.js';
+import { clusterWorkloads } from '../../../src/shared/capabilities/registrar/live/host-workloads.js';
 import {
   type Cursor,
   chosenIn,
@@ -12,9 +13,7 @@ import {
 } from '../../../src/shared/capabilities/registrar/live/table-choice.js';
 import {
   columnsOf,
-  type LastSeen,
   type ReadHost,
-  remember,
   troubleOf,
 } from '../../../src/shared/capabilities/registrar/live/table-columns.js';
 import { rowsOf, searchedText } from '../../../src/shared/capabilities/registrar/live/table-rows.js';
@@ -112,12 +111,17 @@ const lost = (number: number, workloads: readonly Workload[] = []): ReadHost => 
 
 const CALM = liveStateOf(healthy());
 
-function tableOf(hosts: readonly ReadHost[], liveState: LiveState = CALM, lastSeen: LastSeen = new Map()) {
-  const columns = columnsOf(hosts, liveState, lastSeen);
+function tableOf(hosts: readonly ReadHost[], liveState: LiveState = CALM) {
+  const columns = columnsOf(hosts, liveState);
   return { columns, rows: rowsOf(columns, liveState) };
 }
 
 describe('rows', () => {
+  it('show a worker that has restarted above the services that work', () => {
+    const { rows } = tableOf([host(1, [service('api'), worker('mailer', 'restarted')])]);
+    expect(rows.map(({ name }) => name)).toEqual(['mailer', 'api']);
+  });
+
   it('begin with failures, then mixed versions, services, workers and stopped containers', () => {
     const { rows } = tableOf([
       host(1, [worker('a-old', 'stopped'), worker('b-job'), service('cart'), service('web'), service('pay')]),
@@ -198,9 +202,28 @@ describe('rows', () => {
 describe('a host that cannot be read', () => {
   const inCatalog: Workload = { name: 'db', isService: true, state: 'critical', instance: 'db' };
   const db = { ...service('db'), reaches: [{ reach: 'cluster' as const }] };
-  const before = [host(1, [service('web'), db]), host(2, [service('db'), worker('job')])];
-  const now = [host(1, [service('web'), db]), lost(2, [inCatalog])];
-  const { rows } = tableOf(now, CALM, remember(remember(new Map(), before), now));
+  const place = { host: 'host2', node: 'node2', datacenter: 'dc1' };
+  const job: ListedContainer = {
+    id: 'a',
+    name: 'job',
+    image: 'job:1',
+    state: 'running',
+    services: [],
+    refused: false,
+  };
+  const withJob: HostContainers = { ...place, registrar: 'running', containers: [job], stale: [] };
+  const workloadsAfter = (listing: HostContainers | 'failed'): readonly Workload[] => {
+    const nodes = [
+      { datacenter: { name: 'dc1' }, node: { name: 'node2' }, host: { name: 'host2', advertise: '' } },
+    ];
+    const [listings, lastRead] = [new Map([['host2', listing]]), new Map([['host2', withJob]])];
+    const hosts = clusterWorkloads({ nodes, liveState: CALM, watching: true, listings, lastRead }, []);
+    return hosts.flatMap(({ workloads }) => workloads);
+  };
+  const { rows } = tableOf([
+    host(1, [service('web'), db]),
+    lost(2, [inCatalog, ...workloadsAfter('failed')]),
+  ]);
 
   it('keeps the rows of what last ran there, without a state or a version', () => {
     const there = rows.map(({ name, cells }) => [name, cells[1]?.replicas.map(({ state }) => state)]);
@@ -220,8 +243,7 @@ describe('a host that cannot be read', () => {
   });
 
   it('forgets them once it is read again', () => {
-    const emptied = remember(remember(new Map(), before), [host(2, [])]);
-    expect(tableOf([lost(2)], CALM, emptied).rows).toEqual([]);
+    expect(workloadsAfter({ ...withJob, containers: [] })).toEqual([]);
   });
 
   it('differs from one that is not read yet, or not deployed', () => {

@@ -8,6 +8,7 @@ import type {
   ListedContainer,
 } from '../../../shared/capabilities/registrar/live/containers.js';
 import { portLines, portNotes } from '../../../shared/capabilities/registrar/live/ports.js';
+import { remarksOf } from '../../../shared/capabilities/registrar/live/remarks.js';
 import { stateText } from '../../../shared/capabilities/registrar/live/state-text.js';
 import { type Workload, worstOf } from '../../../shared/capabilities/registrar/live/workloads.js';
 import { besideButtons } from '../../../shared/live/container-advice.js';
@@ -41,7 +42,7 @@ interface DetailsProps extends Pick<HostContainers, 'host' | 'node' | 'datacente
 export function ContainerDetails({ container, host, node, datacenter, liveState, workloads }: DetailsProps) {
   const say = useSay();
   const sentence = useSentence();
-  const { name, services, reason, refused, crash, remarks = [] } = container;
+  const { name, services, reason, refused, crash } = container;
   // The name also leads to the other instances, whose ports may differ.
   const addressOf = (service: ContainerService) => {
     const known = liveState.services.find(
@@ -116,10 +117,10 @@ export function ContainerDetails({ container, host, node, datacenter, liveState,
       {reason !== undefined && (
         <div className={refused || crash ? 'bad' : 'muted'}>{withCode(say(besideButtons(reason)))}</div>
       )}
-      {remarks.map((remark) => (
+      {remarksOf(container).map((remark) => (
         <div key={say(remark)} className={styles.remark} data-testid="remark">
           <TriangleAlert size={13} aria-hidden />
-          <span>{say(remark)}</span>
+          <span>{withCode(say(remark))}</span>
         </div>
       ))}
       <ContainerLabels container={container} host={host} />

@@ -8,7 +8,7 @@ import {
   columnNote,
   nameEnding,
 } from '../../../../shared/capabilities/registrar/live/table-text.js';
-import { isFailure } from '../../../../shared/capabilities/registrar/live/workloads.js';
+import { isFailure, isWarning } from '../../../../shared/capabilities/registrar/live/workloads.js';
 import { msg, plural } from '../../../../shared/text/index.js';
 import { useSay } from '../../../i18n/index.js';
 import { useLive } from '../../../stores/live.js';
@@ -59,7 +59,7 @@ export function Cell({ cell, isCount }: { readonly cell: TableCell; readonly isC
     );
   const { state, words, isQuiet, tags, count } = text;
   const total = cell.replicas.length;
-  const emphasis = isFailure(state) ? `${toneOfState(state)} ${styles.strong}` : 'muted';
+  const emphasis = isFailure(state) || isWarning(state) ? `${toneOfState(state)} ${styles.strong}` : 'muted';
   return (
     <span
       className={styles.cell}

@@ -34,38 +34,12 @@ export interface TableColumn {
   readonly places: readonly [Place, ...Place[]];
 }
 
-/** What ran on each host when its containers were last read. */
-export type LastSeen = ReadonlyMap<string, readonly Workload[]>;
-
-export const remember = (before: LastSeen, hosts: readonly ReadHost[]): LastSeen =>
-  new Map(
-    hosts.map(({ host, listing, workloads }) => [
-      host,
-      typeof listing === 'object' ? workloads : (before.get(host) ?? []),
-    ]),
-  );
-
 export const rowKeyOf = ({ isService, name }: Pick<Workload, 'isService' | 'name'>): string =>
   `${isService ? 'service' : 'container'}/${name}`;
 
 export const isUnreadPlace = ({ reading }: Place): boolean => reading === 'pending' || reading === 'failed';
 
-/** The catalog has no workers, and drops the services of a node that has left. Their rows must not vanish with their host. */
-function withLastSeen(current: readonly Workload[], seen: readonly Workload[]): Workload[] {
-  const rows = new Set(current.map(rowKeyOf));
-  const containers = new Set(current.flatMap(({ container }) => container ?? []));
-  const isMissing = (workload: Workload): boolean =>
-    !rows.has(rowKeyOf(workload)) && !containers.has(workload.container ?? '');
-  const missing = seen.filter((workload) => workload.listed !== undefined && isMissing(workload));
-  return [
-    ...current,
-    ...missing.map(
-      ({ name, isService, container }): Workload => ({ name, isService, container, state: 'unknown' }),
-    ),
-  ];
-}
-
-function placesOf(hosts: readonly ReadHost[], liveState: LiveState, lastSeen: LastSeen): Place[] {
+function placesOf(hosts: readonly ReadHost[], liveState: LiveState): Place[] {
   const deployed = new Set(
     liveState.datacenters.flatMap(({ nodes }) =>
       nodes.filter((node) => !isNewNode(node)).map(({ name }) => name),
@@ -75,8 +49,7 @@ function placesOf(hosts: readonly ReadHost[], liveState: LiveState, lastSeen: La
     if (typeof listing === 'object') return { ...host, listing, reading: 'read' };
     if (listing === undefined && !deployed.has(host.node))
       return { ...host, listing, reading: 'not-deployed' };
-    const workloads = withLastSeen(host.workloads, lastSeen.get(host.host) ?? []);
-    return { ...host, workloads, listing: undefined, reading: listing ?? 'pending' };
+    return { ...host, listing: undefined, reading: listing ?? 'pending' };
   });
 }
 
@@ -101,12 +74,8 @@ function together(kind: 'hosts' | 'foreign', [first, ...others]: readonly Place[
   return first === undefined ? [] : [{ key: `_${kind}`, kind, places: [first, ...others] }];
 }
 
-export function columnsOf(
-  hosts: readonly ReadHost[],
-  liveState: LiveState,
-  lastSeen: LastSeen,
-): TableColumn[] {
-  const places = placesOf(hosts, liveState, lastSeen);
+export function columnsOf(hosts: readonly ReadHost[], liveState: LiveState): TableColumn[] {
+  const places = placesOf(hosts, liveState);
   const own =
     places.length > MAX_HOST_COLUMNS
       ? together('hosts', places)

@@ -5,7 +5,7 @@ import type { LiveState } from '../../../live/index.js';
 import { type ServiceAddress, serviceAddress } from '../../../live/service-address.js';
 import type { HostPort } from '../../../probes/reach-summary.js';
 import { isUnreadPlace, type Place, rowKeyOf, type TableColumn } from './table-columns.js';
-import { byState, isFailure, type Workload } from './workloads.js';
+import { byState, isFailure, isWarning, type Workload } from './workloads.js';
 
 export interface Replica extends Workload {
   readonly key: string;
@@ -111,6 +111,7 @@ function rankOf({ replicas, isDown, versionCount, address }: TableRow): number {
   const groups = [
     isDown,
     isFailure(replicas[0].state),
+    isWarning(replicas[0].state),
     versionCount > 1,
     address !== undefined,
     !replicas.every(isStopped),
@@ -118,7 +119,7 @@ function rankOf({ replicas, isDown, versionCount, address }: TableRow): number {
   return [...groups, true].indexOf(true);
 }
 
-/** Returns failures first, then unfinished releases, services with a name, other containers, and those that are stopped. */
+/** Returns failures first, then warnings, unfinished releases, services with a name, other containers, and those that are stopped. */
 export function rowsOf(columns: readonly TableColumn[], liveState: LiveState): TableRow[] {
   const services = groupBy(liveState.services, ({ name }) => name);
   const everything = columns.flatMap(({ places }) => places.flatMap(replicasAt));

@@ -26,6 +26,9 @@ export type WorkloadState = (typeof STATES)[number];
 
 export const isFailure = (state: WorkloadState): boolean => STATES.indexOf(state) < FAILURES.length;
 
+/** Returns whether a state is amber, but no failure. */
+export const isWarning = (state: WorkloadState): boolean => state === 'restarted' || state === 'warning';
+
 type Stated = { readonly state: WorkloadState };
 
 export const byState = (a: Stated, b: Stated): number => STATES.indexOf(a.state) - STATES.indexOf(b.state);

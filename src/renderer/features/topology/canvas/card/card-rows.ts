@@ -5,6 +5,7 @@ import { stateText } from '../../../../../shared/capabilities/registrar/live/sta
 import { rowKeyOf } from '../../../../../shared/capabilities/registrar/live/table-columns.js';
 import {
   isFailure,
+  isWarning,
   STATES,
   type Workload,
   type WorkloadState,
@@ -120,7 +121,7 @@ function rowOf(replicas: readonly [Workload, ...Workload[]], context: ListContex
 
 /** Failures come first, then warnings, then named services, then other containers. Within those two, open ports come first. */
 function rankOf({ state, reach, isService }: Row): number {
-  if (isFailure(state) || state === 'warning') return STATES.indexOf(state) - STATES.length;
+  if (isFailure(state) || isWarning(state)) return STATES.indexOf(state) - STATES.length;
   if (state === 'stopped') return 5;
   const isOpen = reach !== undefined && isOpenReach(reach.reach);
   if (isService) return isOpen ? 0 : 1;

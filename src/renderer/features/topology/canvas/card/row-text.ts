@@ -1,6 +1,6 @@
 /** The words and colors of a card's rows. Pure. */
 
-import { isFailure } from '../../../../../shared/capabilities/registrar/live/workloads.js';
+import { isFailure, isWarning } from '../../../../../shared/capabilities/registrar/live/workloads.js';
 import type { Reach } from '../../../../../shared/probes/reach.js';
 import { reachText } from '../../../../../shared/probes/reach-text.js';
 import { type Message, msg } from '../../../../../shared/text/index.js';
@@ -56,6 +56,6 @@ export function footText({ more, unread }: CardList): readonly [Tone, Message] {
   const { count, state } = more;
   if (isFailure(state)) return ['bad', msg`${count} more, with failures`];
   if (unread !== undefined) return ['muted', msg`${count} more; some could not be read`];
-  if (state === 'warning') return ['warn', msg`${count} more, with warnings`];
+  if (isWarning(state)) return ['warn', msg`${count} more, with warnings`];
   return ['accent', state === 'passing' ? msg`${count} more, all passing` : msg`${count} more`];
 }
