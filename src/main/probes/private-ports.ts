@@ -78,7 +78,8 @@ function ofIptables(lines: readonly string[], ofIpv6: readonly string[] | undefi
   const seesRouted = families.every((own) => own.some((line) => line.startsWith('-A FORWARD ')));
   return [
     {
-      ports: matches(lines, / -p tcp .*--dport ([\d:]+) .*-j \S+_s$/).map(entryOf),
+      // A rule for one destination, as for the resolver, does not make its port private.
+      ports: matches(lines, /^(?!.* -d ).* -p tcp .*--dport ([\d:]+) .*-j \S+_s$/).map(entryOf),
       admitted: matches(families.flat(), /^-A \S+_s -s (\S+) /).map(withoutHostPrefix),
       bridges: bridges.filter(isNamed),
       closesRoutes: bridges.length > 0 && seesRouted,

@@ -147,3 +147,6 @@ export function isOnThisComputer(written: string): boolean {
 /** Returns whether an interface is named like one that serves a host's containers or virtual machines. */
 export const isGuestInterface = (name: string): boolean =>
   /^(docker|br-[\da-f]{12}|veth|cni|flannel|virbr|podman|lx[cd]br|incusbr)/.test(name);
+
+/** Returns whether a name of an interface has no character with a meaning in a shell or a packet filter. */
+export const isInterfaceName = (name: string): boolean => /^\w[\w.-]{0,14}$/.test(name);

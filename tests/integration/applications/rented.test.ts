@@ -73,9 +73,11 @@ const BY_IPV4 = [
   ...[8300, 8301, 8302, 8600, CACHE_PORT, ECHO_PORT].map((port) => tcp(publicAddress(HOME), port)),
   ...[8600, ECHO_PORT].map((port) => udp(publicAddress(HOME), port)),
 ];
-/** The last is the container's own address, to which the stranger has a route. */
+const RESOLVER = [tcp('172.17.0.1', 53), udp('172.17.0.1', 53)];
+/** The last is the container's own address. The stranger has a route to it, and to the resolver. */
 const PRIVATE = [
   ...BY_IPV4,
+  ...RESOLVER,
   ...[CACHE_PORT, ECHO_PORT].map((port) => tcp(ipv6Address(HOME), port)),
   udp(ipv6Address(HOME), ECHO_PORT),
   tcp(CACHE_ADDRESS, 80),
@@ -346,6 +348,17 @@ describe('private ports', () => {
     await expectPrivate();
     for (const [host, container] of [[HOME, 'web'], [HOME], [CALLER, 'caller'], [THIRD]] as const)
       expect(await reachedFrom(host, BY_IPV4, container)).toEqual(BY_IPV4.toSorted());
+    // The rules do not know this bridge yet.
+    await onRented(
+      HOME,
+      `docker network create -o com.docker.network.bridge.name=later0 later; docker run -d --name later --net later --entrypoint sleep ${CONSUL} 300`,
+    );
+    try {
+      for (const container of ['web', 'cache', 'later', undefined])
+        expect(await reachedFrom(HOME, RESOLVER, container)).toEqual(RESOLVER);
+    } finally {
+      await onRented(HOME, 'docker rm -f later; docker network rm later');
+    }
     await expectNoChange(topology, secrets);
   });
 

@@ -1,6 +1,9 @@
 /** Private ports in documents, plans and exports. */
 import { describe, expect, it } from 'vitest';
+import type { PlannedHost } from '../../../src/shared/capabilities/contract/plan.js';
 import { guardFiles, guardLayout } from '../../../src/shared/capabilities/port-guard/desired/guard.js';
+import { lastRules } from '../../../src/shared/capabilities/port-guard/plan/private-rules.js';
+import { desiredNodes } from '../../../src/shared/desired/index.js';
 import type { PrivateRules } from '../../../src/shared/desired/types.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import { exportTopology } from '../../../src/shared/export/index.js';
@@ -156,6 +159,31 @@ describe('in a plan', () => {
     expect(written(plan, 'consul_ports')).toEqual(['8300-8302 8600']);
     expect(stepsOfKind(plan, 'private-trial')).toEqual([]);
     expect(changeCount(planApply(closed, applied()))).toBe(0);
+  });
+
+  it('close the resolver to the interfaces that lead to other machines, also to one that is down now', () => {
+    const dns = { containers: true, hosts: false, resolver: true as const, upstream: [], search: [] };
+    const addresses = ['lo', 'eth0', 'eth1', 'docker0', 'br-0123456789ab', 'shop0', 'podman0'].map(
+      (name, index) => ({ interface: name, address: `10.${index}.0.1`, private: true }),
+    );
+    const installed = { ...RULES, api: false, dns: { address: '172.18.0.1', interfaces: ['tun0'] } };
+    const facts = withGuard(deployed(open), { installed, bridges: ['shop0'] });
+    const rulesFor = (topology: Topology) => {
+      const [node] = desiredNodes(topology);
+      const found = { ...facts['docker01'], addresses };
+      return lastRules({
+        node,
+        facts: found,
+        all: facts,
+        membership: { stuck: [] },
+      } as unknown as PlannedHost);
+    };
+    expect(rulesFor({ ...closed, dns })?.dns).toEqual({
+      address: '172.17.0.1',
+      interfaces: ['eth0', 'eth1', 'tun0'],
+    });
+    expect(rulesFor(closed)?.dns).toBeUndefined();
+    expect(rulesFor({ ...closed, dns, privatePorts: ['6379'] })?.dns).toBeUndefined();
   });
 
   it('close Consul’s on one running server at a time, each after its trial, and restart no agent', () => {

@@ -24,6 +24,8 @@ const OPENINGS = [
   { port: '6000-6099', from: ['10.8.0.0/24'] },
 ];
 
+const DNS = { address: '172.17.0.1', interfaces: ['eth0', 'wg0'] };
+
 /** Keeps the rules of the private ports' table in a file. */
 const NFT = `case $* in
   *raftyard_api*) exit 1 ;;
@@ -110,10 +112,25 @@ describe.each(POSIX_SHELLS)('under %s, the private ports', (shell) => {
     const isSet = async (): Promise<boolean> => (await host.run('/run/probe')).stdout.includes('private=set');
     await run();
     expect(await isSet()).toBe(true);
-    install({ ...RULES, openings: OPENINGS, alsoAt: ['198.51.100.7'] });
+    install({ ...RULES, openings: OPENINGS, alsoAt: ['198.51.100.7'], dns: DNS });
     expect(await isSet()).toBe(false);
     await run();
     expect(await isSet()).toBe(true);
+  });
+
+  it.each<[string, Stubs, string, RegExp]>([
+    ['nft', {}, 'nft', /^(...) dport 53 ip daddr 172.17.0.1 iifname "(\w+)" jump sources /],
+    ['iptables', NO_NFT, 'v4', / -p (...) -d 172.17.0.1 -i (\w+) --dport 53 .* -j \w+_s$/],
+  ])('close the bridge’s DNS to the outer interfaces only, with %s', async (_, stubs, file, rule) => {
+    const { install, run, lines } = hostWith(shell, stubs);
+    const closed = async (rules: PrivateRules) => {
+      install(rules);
+      await run();
+      const found = lines(file, 'v6').filter((line) => line.includes('dport 53 '));
+      return found.map((line) => rule.exec(line)?.slice(1).join(' '));
+    };
+    expect(await closed({ ...RULES, dns: DNS })).toEqual(['tcp eth0', 'udp eth0', 'tcp wg0', 'udp wg0']);
+    expect(await closed({ ...RULES, dns: DNS, consul: [] })).toEqual([]);
   });
 
   it('fail if IPv6 would stay open', async () => {
@@ -151,7 +168,7 @@ it.each<[string, Stubs]>([
   ['iptables', NO_NFT],
 ])('reads from the rules of %s that an opening admits nobody to other ports', async (filter, stubs) => {
   const { install, run, lines } = hostWith('dash', stubs);
-  install({ ...RULES, ports: ['6379', '6000-6099'], openings: OPENINGS, alsoAt: ['198.51.100.7'] });
+  install({ ...RULES, ports: ['6379', '6000-6099'], openings: OPENINGS, alsoAt: ['198.51.100.7'], dns: DNS });
   await run();
   const listed: [string, string[]][] =
     filter === 'nft'

@@ -16,6 +16,7 @@ import {
   canonicalAddress,
   canonicalNetwork,
   coversPort,
+  isInterfaceName,
   isIpAddress,
   isLoopback,
   portRange,
@@ -42,7 +43,7 @@ import { parseTunnels, TUNNELS_SCRIPT } from '../../probes/tunnels.js';
 import { scriptRunner } from '../../probes/unprompted.js';
 import type { InspectedHost } from '../contract.js';
 
-const LISTS = [...Object.values(PRIVATE_LISTS), 'openings'];
+const LISTS = [...Object.values(PRIVATE_LISTS), 'openings', 'dns_address', 'outer_interfaces'];
 
 /**
  * Read-only lines that follow the guard's functions. They take the values from the host's script, $3, and do not run it. These functions
@@ -71,7 +72,6 @@ ${PORT_RANGE_SCRIPT}
 
 const isPorts = (entry: string): boolean => portRange(entry) !== undefined;
 const isSource = (entry: string): boolean => isIpAddress(entry) || canonicalNetwork(entry) !== undefined;
-const isInterface = (name: string): boolean => /^\w[\w.-]{0,14}$/.test(name);
 
 const isOpening = (entry: string): boolean => {
   const [port = '', source = '', ...more] = entry.split('=');
@@ -87,6 +87,7 @@ function scriptFacts(all: Sections): Pick<PrivatePortFacts, 'installed' | 'isOld
   const cluster = /_(\w{8})$/.exec(all.get('owner')?.[0] ?? '')?.[1];
   if (cluster !== undefined) return ports.length === 0 ? {} : { foreign: { cluster, ports } };
   const alsoAt = listOf(PRIVATE_LISTS.alsoAt, isIpAddress);
+  const [dnsAddress] = listOf('dns_address', isIpAddress);
   const openings = [...groupBy(listOf('openings', isOpening), (entry) => entry.replace(/=.*/, ''))].map(
     ([port, own]) => ({ port, from: own.map((entry) => entry.replace(/.*=/, '')) }),
   );
@@ -97,9 +98,12 @@ function scriptFacts(all: Sections): Pick<PrivatePortFacts, 'installed' | 'isOld
       consul: listOf(PRIVATE_LISTS.consul, isPorts),
       ports,
       admitted: listOf(PRIVATE_LISTS.admitted, isSource),
-      bridges: listOf(PRIVATE_LISTS.bridges, isInterface),
+      bridges: listOf(PRIVATE_LISTS.bridges, isInterfaceName),
       ...(openings.length > 0 && { openings }),
       ...(alsoAt.length > 0 && { alsoAt }),
+      ...(dnsAddress !== undefined && {
+        dns: { address: dnsAddress, interfaces: listOf('outer_interfaces', isInterfaceName) },
+      }),
     },
   };
 }
@@ -274,7 +278,7 @@ export async function privatePortFacts(
     ...(masquerades.length > 0 && { masquerades }),
     ...(containerSources.length > 0 && { containerSources }),
     bridges: namedBridges(networks.filter(({ Name }) => Name !== 'bridge')).filter(
-      (name) => name !== GATEWAY_BRIDGE && isInterface(name),
+      (name) => name !== GATEWAY_BRIDGE && isInterfaceName(name),
     ),
     ...ways,
     ...defined({ published }),

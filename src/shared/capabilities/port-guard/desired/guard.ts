@@ -101,6 +101,8 @@ const valuesOf = (guard: string, { bridge, api, private: rules }: GuardSettings)
   openings: (rules?.openings ?? [])
     .flatMap(({ port, from }) => from.map((one) => `${port}=${one}`))
     .join(' '),
+  dns_address: rules?.dns?.address ?? '',
+  outer_interfaces: rules?.dns?.interfaces.join(' ') ?? '',
 });
 
 const FUNCTIONS = [INTERFACES, API, PRIVATE_RULES, PRIVATE, HOLD];

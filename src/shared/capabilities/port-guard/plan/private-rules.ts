@@ -9,6 +9,7 @@ import {
   insideOf,
   ipFamily,
   isGuestInterface,
+  isInterfaceName,
   isIpAddress,
   isPrivateAddress,
   sameAddress,
@@ -95,6 +96,22 @@ const leadsOutside = ({ node, facts }: OnHost, name: string): boolean =>
         (!one.address.includes(':') && !isPrivateAddress(one.address))),
   );
 
+/** Returns where other machines could query Consul's names through a route to Docker's bridge; undefined if they cannot, or may. */
+function dnsOnBridge({ node, facts }: OnHost, bridges: readonly string[]): PrivateRules['dns'] {
+  const { bridge } = facts.containerApi ?? {};
+  const isPrivate = (node.privatePorts?.consul.length ?? 0) > 0;
+  if (!isPrivate || node.dns?.at !== 'bridge' || bridge === undefined) return undefined;
+  const present = facts.addresses
+    .filter(({ address }) => ipFamily(address) === 4)
+    .map((one) => one.interface)
+    .filter((name) => name !== 'lo' && !isGuestInterface(name) && isInterfaceName(name));
+  // A tunnel that comes and goes must not change the plan each time.
+  const former = installedOn(facts)?.dns?.interfaces ?? [];
+  const ofDocker = [bridge.interface, ...bridges];
+  const interfaces = [...new Set([...present, ...former])].filter((name) => !ofDocker.includes(name)).sort();
+  return { address: bridge.address, interfaces };
+}
+
 /** Returns why a host cannot have private ports; undefined if it can. */
 export function obstacleOn(input: OnHost, bridge: string): Message | undefined {
   const { systemd, containerApi } = input.facts;
@@ -114,6 +131,8 @@ export function lastRules(input: PlannedHost): PrivateRules | undefined {
   const had = installedOn(facts)?.admitted ?? [];
   const stuck = membership.stuck.map(({ address }) => canonicalAddress(address));
   const lacking = new Set(notAdmitted(stuck, had));
+  const bridges = (facts.containerApi?.private?.bridges ?? []).filter((name) => !leadsOutside(input, name));
+  const dns = dnsOnBridge(input, bridges);
   const rules = {
     consul: wanted.consul,
     ports: wanted.ports,
@@ -123,7 +142,8 @@ export function lastRules(input: PlannedHost): PrivateRules | undefined {
       clusterAddresses(wanted, all),
       stuck.filter((one) => !lacking.has(one)),
     ),
-    bridges: (facts.containerApi?.private?.bridges ?? []).filter((name) => !leadsOutside(input, name)),
+    bridges,
+    ...(dns && { dns }),
   };
   return withTargets(rules, furtherTargets(input, rules.admitted));
 }

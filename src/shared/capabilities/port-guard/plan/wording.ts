@@ -74,6 +74,9 @@ function otherDifference(
   const unguarded = without(wanted.private?.alsoAt ?? [], had.private?.alsoAt ?? []);
   if (unguarded.length > 0)
     return msg`other machines can reach the private ports at ${firstOf(unguarded)} through this host`;
+  const { dns } = wanted.private ?? {};
+  if (dns !== undefined && !equal(had.private?.dns, dns))
+    return msg`a neighbor can query Consul’s names through a route to ${dns.address}`;
   const isUpdate =
     isOutdated && had.api === wanted.api && equal(had.private?.bridges, wanted.private?.bridges);
   return isUpdate ? msg`another version of the script keeps the ports private` : effectOf(had);
