@@ -59,6 +59,7 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'resolver-down': 'error',
   'resolver-silent': 'error',
   'resolver-upstream': 'error',
+  'forwarding-blocked': 'error',
   'client-failing': 'error',
   'checks-unsynced': 'error',
   'dns-denied': 'warning',

@@ -204,6 +204,7 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'registrar-lagging': () => [{ kind: 'page', page: 'services' }, PLAN],
   'resolver-down': suggestedOrPlan,
   'containers-blocked': (problem) => [PLAN, place(problem)],
+  'forwarding-blocked': (problem) => [place(problem)],
   'service-public': ({ privatePorts = [] }) => [
     privatePorts.length === 0 ? { kind: 'containers' } : { kind: 'keep-private', entries: privatePorts },
   ],

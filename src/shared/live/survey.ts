@@ -5,6 +5,7 @@ import type { IgnoredChange } from '../plan/adopted/old-files.js';
 import type { GoneServer } from '../plan/facts.js';
 import { WORK_KINDS, WORK_STATES } from '../plan/open-work/record.js';
 import type { KeyringFacts } from '../plan/security/keyring-types.js';
+import { FORWARD_FILTERS } from '../probes/forwarding.js';
 import { type FolderFacts, isArchiveName } from '../probes/snapshot-folder.js';
 import type { SnapshotSummary } from '../probes/snapshot-summary.js';
 import { msg } from '../text/index.js';
@@ -308,6 +309,8 @@ const host = z.object({
   blocked: reading(
     list(z.object({ service: name, address: name, port: number, firewall: name, command: line }), 10_000),
   ).exactOptional(),
+  /** What drops the traffic of the host's containers; absent if nothing does. */
+  forwardFilter: reading(z.enum(FORWARD_FILTERS)).exactOptional(),
   /** The node's instances that are open on a public address; only for a managed host that has one. */
   publicServices: reading(list(publicService, 10_000)).exactOptional(),
   containerDns: reading(containerDns).exactOptional(),

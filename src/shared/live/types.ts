@@ -217,6 +217,7 @@ export type LiveProblemCode =
   | 'dns-short-names'
   | 'resolver-unreachable'
   | 'containers-blocked'
+  | 'forwarding-blocked'
   | 'service-public'
   | 'resolver-down'
   | 'resolver-silent'

@@ -5,6 +5,7 @@ import type { Unreported } from '../consul/unreported.js';
 import type { LogState } from '../desired/agent-config/log.js';
 import type { RegisteredService, Stage } from '../desired/types.js';
 import type { ErrorEnvelope } from '../errors.js';
+import type { ForwardFilter } from '../probes/forwarding.js';
 import type { BlockedService } from '../probes/own-host.js';
 import type { FolderFacts } from '../probes/snapshot-folder.js';
 import type { Gap } from '../reading.js';
@@ -84,6 +85,8 @@ export interface DockerFacts {
   readonly enabledAtBoot: boolean | null;
   /** The host has no `docker` program, which only start scripts need; on Debian 13 it is a package of its own. */
   readonly noProgram?: true;
+  /** Its firewall backend is nftables. */
+  readonly nftables?: true;
   /** Containers keep running while the engine restarts. */
   readonly liveRestore?: boolean;
   /** Published ports of running containers that are not ours: affected when Docker's chains are repaired. */
@@ -249,6 +252,8 @@ export interface ReachableFacts extends ObstacleFacts {
   readonly namedBridges?: readonly string[];
   /** The services that the firewall keeps from this host's containers; absent if that was not tested. */
   readonly blockedServices?: readonly BlockedService[];
+  /** What drops the traffic of containers whose Docker uses nftables; absent if nothing does. */
+  readonly forwardFilter?: ForwardFilter;
   readonly diskFreeBytes: number;
   readonly workdir: {
     readonly exists: boolean;

@@ -99,6 +99,7 @@ export type IssueCode =
   | 'firewall-left'
   | 'firewall-needs-restart'
   | 'containers-blocked'
+  | 'forwarding-blocked'
   | 'firewall-networks'
   | 'floating-tag'
   | 'foreign-container'

@@ -29,6 +29,7 @@ import { addStaleClosing } from './cluster/stale-rules.js';
 import { takenAddressIssues } from './cluster/taken-addresses.js';
 import { documentIssues } from './document-issues.js';
 import { type Draft, findingPhase, nodeWorkOf, type Phase, phase } from './draft.js';
+import { checkForwarding } from './host/forwarding.js';
 import { archiveBlocker, pullWarning } from './host/image.js';
 import { checkObstacles } from './host/obstacles.js';
 import { checkRuntime } from './host/runtime.js';
@@ -336,6 +337,7 @@ export const APPLY = {
   checkOnlyServerAddress: phase(onlyServerAddressIssues),
   checkTakenAddresses: phase(takenAddressIssues),
   checkRuntime,
+  checkForwarding,
   checkSettings,
   checkVersions,
   checkImages,

@@ -43,6 +43,7 @@ import type { NodeLocation } from '../agents/servers.js';
 import { MAIN_PARTS } from '../capabilities.js';
 import type { MarkedHost } from '../lineage/matching.js';
 import { containerOf, isInDocker, runningServers } from './containers.js';
+import { readForwarding } from './forwarding.js';
 import { runHealthChecks } from './health-checks.js';
 import { readHostHealth, readWorkAlone } from './host-health.js';
 import type { Source } from './observer.js';
@@ -249,41 +250,53 @@ async function surveyHost(
   const { topology, secrets } = observer.access;
   const savesDaily = visit !== undefined && dailyKept(topology, visit.node) !== undefined;
   const tls = host.unmanaged === undefined && topology.secure.tls ? host.runtime?.tls : undefined;
-  const [health, certificates, renewed, keyring, formerServers, cause, checks, containerDns, blocked] =
-    await Promise.all([
-      observer.on(host.name, signal, async (connection, own) =>
-        readHostHealth(connection, topology, {
-          savesDaily,
-          dataDir: visit && (await dataDirOf(visit)),
-          signal: own,
-          asRoot: observer.access.readsAsRoot,
-          onIdentity: (identity) => marked.push({ host: host.name, ...identity }),
-        }),
-      ),
-      tls ? undefined : visit && readCertificates(visit),
-      visit &&
-        tls &&
-        observer.on(host.name, signal, (connection, own) => readRenewed(connection, visit.node, tls, own)),
-      visit && readOwnKeyring(visit),
-      readFormerServers(round, host, visit?.node),
-      visit && readCause(visit),
-      visit && runHealthChecks(round, visit.place),
-      visit && readContainerDns(visit),
-      visit && readBlockedServices(round, visit.place),
-      // Later requests then take one round trip.
-      ready !== undefined &&
-        visit?.node.role === 'server' &&
-        observer.on(host.name, signal, async (connection) => {
-          prepareAgent(connection, REQUESTS);
-          if (topology.secure.tls) prepareTokenChecks(connection, topology, await secrets(), TOKENS_AT_ONCE);
-        }),
-    ]);
+  const [
+    health,
+    certificates,
+    renewed,
+    keyring,
+    formerServers,
+    cause,
+    checks,
+    containerDns,
+    blocked,
+    emptyMetadata,
+    forwardFilter,
+  ] = await Promise.all([
+    observer.on(host.name, signal, async (connection, own) =>
+      readHostHealth(connection, topology, {
+        savesDaily,
+        dataDir: visit && (await dataDirOf(visit)),
+        signal: own,
+        asRoot: observer.access.readsAsRoot,
+        onIdentity: (identity) => marked.push({ host: host.name, ...identity }),
+      }),
+    ),
+    tls ? undefined : visit && readCertificates(visit),
+    visit &&
+      tls &&
+      observer.on(host.name, signal, (connection, own) => readRenewed(connection, visit.node, tls, own)),
+    visit && readOwnKeyring(visit),
+    readFormerServers(round, host, visit?.node),
+    visit && readCause(visit),
+    visit && runHealthChecks(round, visit.place),
+    visit && readContainerDns(visit),
+    visit && readBlockedServices(round, visit.place),
+    visit && readEmptyMetadata(visit),
+    visit && readForwarding(round, host),
+    // Later requests then take one round trip.
+    ready !== undefined &&
+      visit?.node.role === 'server' &&
+      observer.on(host.name, signal, async (connection) => {
+        prepareAgent(connection, REQUESTS);
+        if (topology.secure.tls) prepareTokenChecks(connection, topology, await secrets(), TOKENS_AT_ONCE);
+      }),
+  ]);
   const mayBeOpen =
     visibleIn(health)?.isPublic && host.unmanaged === undefined && !observer.options.skipsLabeled;
-  const [data, publicServices, emptyMetadata] = await Promise.all([
+  const [data, publicServices] = await Promise.all([
     visit && readServerData(round, visit, visibleIn(health)),
     visit && mayBeOpen && readPublicServices(round, visit.place),
-    visit && readEmptyMetadata(visit),
   ]);
   return {
     host: host.name,
@@ -308,6 +321,7 @@ async function surveyHost(
     ...(blocked && { blocked }),
     ...(publicServices && { publicServices }),
     ...(emptyMetadata && { emptyMetadata }),
+    ...(forwardFilter && { forwardFilter }),
   };
 }
 

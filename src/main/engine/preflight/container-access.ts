@@ -2,9 +2,11 @@
 
 import type { ReachableFacts } from '../../../shared/plan/facts.js';
 import { visibleIn } from '../../../shared/reading.js';
+import { defined } from '../../../shared/values/defined.js';
 import type { InspectedHost } from '../../capabilities/contract.js';
 import { attempt } from '../../consul/reading.js';
 import { followsFirewalld } from '../../host/firewall/index.js';
+import { readForwardFilter } from '../../probes/forwarding.js';
 import { namedBridges, readBlocked } from '../../probes/own-host.js';
 import { scriptRunner } from '../../probes/unprompted.js';
 
@@ -27,10 +29,25 @@ async function resolverFacts({
   return { namedBridges: namedBridges(networks), ...(blockedServices && { blockedServices }) };
 }
 
+async function forwardingFacts({
+  connection,
+  engine,
+  facts,
+}: InspectedHost): Promise<Pick<ReachableFacts, 'forwardFilter'>> {
+  if (engine === undefined || facts.docker?.nftables !== true) return {};
+  // Without root, the plan is blocked anyway.
+  const read = await attempt(readForwardFilter(scriptRunner(connection, true), await engine.networks()));
+  return defined({ forwardFilter: visibleIn(read) });
+}
+
 export async function containerAccessFacts(inspection: InspectedHost): Promise<Partial<ReachableFacts>> {
   const { connection, engine, facts, options } = inspection;
   const { kind, active } = facts.firewall;
   const isStopped = kind === 'firewalld' && !active && facts.workdir.state?.firewallDisabled === true;
   const ignores = isStopped && engine !== undefined && !(await followsFirewalld(connection, options));
-  return { ...(await resolverFacts(inspection)), ...(ignores && { ignoresFirewalld: true }) };
+  const [ofResolver, ofForwarding] = await Promise.all([
+    resolverFacts(inspection),
+    forwardingFacts(inspection),
+  ]);
+  return { ...ofResolver, ...ofForwarding, ...(ignores && { ignoresFirewalld: true }) };
 }

@@ -16,6 +16,7 @@ import { type ErrorEnvelope, toEnvelope } from '../../../shared/errors.js';
 import type { ContainerFacts, DockerFacts, ImageFacts, ReachableFacts } from '../../../shared/plan/facts.js';
 import { english, msg } from '../../../shared/text/index.js';
 import { dockerStatus, orNull } from '../../host/docker/errors.js';
+import { usesNftables } from '../../host/docker/firewall-backend.js';
 import { nameOf } from '../../host/docker/name.js';
 import { manifestDigests } from '../../host/index.js';
 import type { HostConnection } from '../../host/types.js';
@@ -294,6 +295,7 @@ async function ask(
       storageDriver: cleanField(info.Driver ?? '', 40),
       usernsRemap: security.some((option) => option.includes('name=userns')),
       ...(path === '' ? { noProgram: true as const } : {}),
+      ...(usesNftables(info) && { nftables: true as const }),
       liveRestore: info.LiveRestoreEnabled === true,
       publishing: lists.publishing,
     },

@@ -15,6 +15,7 @@ import { joinReasons, msg } from '../../../shared/text/index.js';
 import { jsonAs } from '../../lib/json.js';
 import { pollUntil } from '../../lib/wait.js';
 import { orNull } from '../docker/errors.js';
+import { usesNftables } from '../docker/firewall-backend.js';
 import { type RestartOptions, restartEngine } from '../docker/restart.js';
 import type { HostConnection } from '../types.js';
 import { hasDockerChains, missingDockerRules, withoutDeparted } from './chains-diff.js';
@@ -52,13 +53,6 @@ esac
 exit 0
 `;
 
-/** Docker reports `nftables` or `nftables+firewalld`, whether a flag or its file has chosen that. Older engines have only iptables. */
-async function usesNftables(connection: HostConnection): Promise<boolean> {
-  const docker = await connection.docker();
-  const info = (await docker.info()) as { readonly FirewallBackend?: { readonly Driver?: string } | null };
-  return info.FirewallBackend?.Driver?.startsWith('nftables') === true;
-}
-
 /** Returns the output of `iptables-save`; null if Docker does not run or does not manage iptables. */
 async function savedRules(
   connection: HostConnection,
@@ -68,7 +62,7 @@ async function savedRules(
   const result = await connection.script(STATE_SCRIPT, [family], { root: true, ...options });
   if (result.code !== 0) return null;
   const lacksChains = family === '4' && !hasDockerChains(result.stdout);
-  return lacksChains && (await usesNftables(connection)) ? null : result.stdout;
+  return lacksChains && usesNftables(await (await connection.docker()).info()) ? null : result.stdout;
 }
 
 /** Returns Docker's bridges and addresses, and a signature that changes if a bridged container is added, removed or restarted. */

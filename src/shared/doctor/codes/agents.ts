@@ -210,6 +210,10 @@ export const JOIN_CODES = {
     'No path to datacenter',
     'Remote DC has no server currently reachable',
   ),
+  'forwarding-blocked': entry(
+    msg`The FORWARD policy of iptables cuts off a host’s containers`,
+    msg`Accept Docker’s bridges in that chain.`,
+  ),
   /** Targets: addresses of servers that it could join. */
   'not-joining': entry(
     msg`An agent has no working address to join`,

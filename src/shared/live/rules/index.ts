@@ -22,7 +22,7 @@ import { MEMBER_RULES } from './members.js';
 import { pruneProblems, withNodeMutes } from './mutes.js';
 import { NAMES_RULE } from './names.js';
 import { OPEN_WORK_RULE } from './open-work.js';
-import { OWN_HOST_RULE } from './own-host.js';
+import { FORWARDING_RULE, OWN_HOST_RULE } from './own-host.js';
 import { PUBLIC_SERVICES_RULE } from './public-services.js';
 import { RAFT_RULES } from './raft.js';
 import { nodesByHost, type Skipped } from './rule.js';
@@ -45,6 +45,7 @@ const RULES = [
   FEDERATION_RULES,
   HOST_RULES,
   OWN_HOST_RULE,
+  FORWARDING_RULE,
   PUBLIC_SERVICES_RULE,
   ADOPTED_RULES,
   BACKUP_RULES,

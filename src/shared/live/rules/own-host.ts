@@ -1,5 +1,7 @@
-/** The rule about a firewall between containers and their own host. */
+/** The rules about a firewall between containers and their own host, or other machines. */
+import { forwardingText } from '../../probes/forwarding.js';
 import { blockedHint, blockedMessage } from '../../probes/own-host.js';
+import { visibleIn } from '../../reading.js';
 import { msg, suggest } from '../../text/index.js';
 import { problem } from '../problems.js';
 import { eachHost, type Rule, rule } from './rule.js';
@@ -8,7 +10,9 @@ export const OWN_HOST_RULE: Rule = rule({
   subject: msg`connections from containers to their own host`,
   codes: ['containers-blocked'],
   over: eachHost,
-  needs: ({ blocked }) => blocked && { blocked },
+  // No rule for incoming traffic helps while the host forwards nothing.
+  needs: ({ blocked, forwardFilter }) =>
+    forwardFilter && visibleIn(forwardFilter) ? undefined : blocked && { blocked },
   acceptsPartial: true,
   check: ({ blocked }, { place, host }) =>
     blocked.map((one) =>
@@ -26,4 +30,15 @@ export const OWN_HOST_RULE: Rule = rule({
             blockedHint(one),
           ),
     ),
+});
+
+export const FORWARDING_RULE: Rule = rule({
+  subject: msg`the forwarding of containers’ traffic`,
+  codes: ['forwarding-blocked'],
+  over: eachHost,
+  needs: ({ forwardFilter }) => forwardFilter && { forwardFilter },
+  check: ({ forwardFilter }, { place, host }) => {
+    const { message, hint } = forwardingText(host, forwardFilter);
+    return [problem('forwarding-blocked', place, message, hint)];
+  },
 });

@@ -16,8 +16,9 @@ function beginsFiltered({ node, facts: { firewall, dns }, names }: NodeWork): bo
 export function ownHostIssues(draft: Draft): readonly PlanIssue[] {
   const works = nodeWorkOf(draft);
   const warning = { severity: 'warning', code: 'containers-blocked' } as const;
-  const issues = works.flatMap(({ facts: { host, blockedServices = [] } }) =>
-    blockedServices.map(
+  const issues = works.flatMap(({ facts: { host, blockedServices = [], forwardFilter } }) =>
+    // No rule for incoming traffic helps while the host forwards nothing.
+    (forwardFilter === undefined ? blockedServices : []).map(
       (one): PlanIssue => ({ ...warning, host, message: blockedMessage(host, one), hint: blockedHint(one) }),
     ),
   );
