@@ -62,6 +62,14 @@ function dockerCause(c: Case, { name, facts }: InspectedHost): Omit<Cause, 'data
   if (docker !== 'stopped' && docker !== 'slow') return undefined;
   const silence = observed(name, facts.at, msg`Docker is installed, but its socket gives no answer`);
   const doubt = c.evidence.inspection.target === 'hosts' && { likely: true as const };
+  if (dockerDiskFull)
+    return {
+      ...doubt,
+      code: 'disk-full',
+      message: msg`Docker on ${name} does not run or respond, and its disk is full`,
+      evidence: [silence],
+      next: FREE_SPACE_THEN_START,
+    };
   if (docker === 'slow')
     return {
       ...doubt,
@@ -69,14 +77,6 @@ function dockerCause(c: Case, { name, facts }: InspectedHost): Omit<Cause, 'data
       message: msg`Docker on ${name} did not respond in time`,
       evidence: [silence],
       next: msg`The host may be overloaded. Try again, or see \`journalctl -u docker\`.`,
-    };
-  if (dockerDiskFull)
-    return {
-      ...doubt,
-      code: 'disk-full',
-      message: msg`Docker on ${name} does not run, and its disk is full`,
-      evidence: [silence],
-      next: FREE_SPACE_THEN_START,
     };
   return {
     ...doubt,

@@ -106,15 +106,18 @@ describe('a stopped Docker', () => {
     ]);
   });
 
-  it('has its full disk as the cause in doctor, which then does not start it', () => {
-    expect(
-      diagnosed('docker-stopped', '"docker":"stopped"', '"docker":"stopped","dockerDiskFull":true'),
-    ).toEqual({
-      code: 'disk-full',
-      text: expect.stringMatching(/its disk is full\. Free up space first.*Then start Docker/),
-      repair: undefined,
-    });
-  });
+  it.each(['stopped', 'slow'])(
+    'has its full disk as the cause in doctor, which does not start it: %s',
+    (state) => {
+      expect(
+        diagnosed('docker-stopped', '"docker":"stopped"', `"docker":"${state}","dockerDiskFull":true`),
+      ).toEqual({
+        code: 'disk-full',
+        text: expect.stringMatching(/its disk is full\. Free up space first.*Then start Docker/),
+        repair: undefined,
+      });
+    },
+  );
 
   it('leads doctor to its journal otherwise', () => {
     const { code, text, repair } = diagnosed('docker-stopped');

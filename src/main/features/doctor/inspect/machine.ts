@@ -41,6 +41,7 @@ elif grep -qsx ENABLED=yes /etc/ufw/ufw.conf; then echo firewall=ufw; fi
 for chain in INPUT OUTPUT; do iptables -w 1 -S $chain; done 2>/dev/null | grep -E -- '-j (DROP|REJECT)' | sed -n '1,100s/^/denial=/p'
 ${PRIVATE_PORTS_SCRIPT}
 ${DOCKER_SPACE_SCRIPT}
+echo "docker-unit=$(systemctl is-active docker 2>/dev/null)"
 ${UNITS_SCRIPT}
 exit 0`;
 
@@ -123,6 +124,8 @@ export async function readMachine(connection: HostConnection, signal: AbortSigna
   }));
   const { address } = connection.host;
   const firewall = all.get('firewall')?.[0];
+  // While systemd tries to start Docker again and again, its socket accepts requests that nobody answers.
+  const keepsFailing = ['activating', 'failed'].includes(all.get('docker-unit')?.[0] ?? '');
   const privatePorts = parsePrivatePorts(all) ?? [];
   const bootedAt = received - Number(all.get('uptime')?.[0] ?? 0) * 1000;
   return {
@@ -140,7 +143,7 @@ export async function readMachine(connection: HostConnection, signal: AbortSigna
       denials: all.get('denial')?.map((text) => ({ text })),
       ...(privatePorts.length > 0 && { privatePorts }),
       listeners: parseListeners(all).map(({ port, process = '' }) => ({ port, program: process })),
-      docker,
+      docker: docker === 'slow' && keepsFailing ? 'stopped' : docker,
       ...(isDockerDiskFull(all) && { dockerDiskFull: true as const }),
     },
     agents: [
