@@ -96,7 +96,7 @@ export const dnsSetting = group({
       default: true,
       visible: dnsHas('resolver'),
       label: msg`Keep the resolver working`,
-      help: msg`A systemd unit on each host brings back a stopped, hung or removed resolver, and follows changes of the host’s DNS servers.`,
+      help: msg`A systemd unit on each host brings back a stopped, hung or removed resolver, follows changes of the host’s DNS servers, and protects names from a full disk and from low memory.`,
     }),
     image: string({
       onChange: 'none',

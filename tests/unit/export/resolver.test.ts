@@ -5,7 +5,11 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { ENGINE_MARK } from '../../../src/shared/capabilities/dns/desired/engine-mark.js';
-import { corefile, resolverPaths } from '../../../src/shared/capabilities/dns/desired/resolver.js';
+import {
+  corefile,
+  resolverPaths,
+  withoutLocalAgent,
+} from '../../../src/shared/capabilities/dns/desired/resolver.js';
 import { CAN_WATCH } from '../../../src/shared/capabilities/dns/desired/watchdog-control.js';
 import { RESTART_HOME } from '../../../src/shared/desired/engine-restart.js';
 import { OWN_LABELS } from '../../../src/shared/desired/own-containers.js';
@@ -81,6 +85,17 @@ it('writes the Corefile of a plan, with Docker’s former servers as upstream, a
     expect(read('etc/Corefile')).toBe(corefile({ bridge: BRIDGE, servers, upstream, shortNames: true }));
     expect(JSON.parse(read('daemon.json'))).toEqual({ dns: [BRIDGE], 'log-driver': 'journald' });
   }
+});
+
+it('keeps a server out that the watchdog has taken out, unless it removes the watchdog', () => {
+  run();
+  const full = read('etc/Corefile');
+  writeFileSync(path('etc/Corefile'), withoutLocalAgent(full));
+  settings = { upstream: ['192.0.2.9'] };
+  const changed = full.replace('192.0.2.53 192.0.2.54', '192.0.2.9');
+  expect([run().code, read('etc/Corefile')]).toEqual([0, withoutLocalAgent(changed)]);
+  settings = { ...settings, watchdog: false };
+  expect([run().code, read('etc/Corefile')]).toEqual([0, changed]);
 });
 
 it.each([

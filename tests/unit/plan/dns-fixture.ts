@@ -1,4 +1,5 @@
 import {
+  lacksLocalAgent,
   resolverPaths,
   sourceIn,
   upstreamIn,
@@ -66,7 +67,15 @@ export function after(topology: Topology, before: Look, plan: Plan): Look {
           put(resolverPaths(topology.id).corefile, action.corefile);
           const source = sourceIn(action.corefile) ?? 'fixed';
           const followed = source === 'fixed' ? [] : (upstreamIn(action.corefile) ?? []);
-          dns = { ...dns, surroundings: { ...dns.surroundings, source, followed } };
+          dns = {
+            ...dns,
+            surroundings: {
+              ...dns.surroundings,
+              source,
+              followed,
+              omitsLocalAgent: lacksLocalAgent(action.corefile),
+            },
+          };
         }
         if (action.kind === 'resolver-watchdog') {
           for (const path of installedPaths(topology.id))

@@ -12,9 +12,12 @@ import {
 import { environmentFor } from '../../../src/shared/capabilities/dns/desired/image-options.js';
 import {
   DNSMASQ_FILES,
+  lacksLocalAgent,
   sourceIn,
   upstreamIn,
+  withoutLocalAgent,
 } from '../../../src/shared/capabilities/dns/desired/resolver.js';
+import { desiredNodes } from '../../../src/shared/desired/index.js';
 import type { DnsFacts } from '../../../src/shared/plan/capability-data/dns.js';
 import { isConverged, planApply } from '../../../src/shared/plan/index.js';
 import { outlineOf } from '../../../src/shared/plan/outline.js';
@@ -98,6 +101,79 @@ it('announces no restart of containers on idle hosts', () => {
       .map(({ text }) => english(text))
       .filter((line) => line.includes('Docker')),
   ).toEqual(['Restarts Docker on docker01, docker02, docker03, where no container runs yet.']);
+});
+
+describe('a Corefile from which the watchdog has taken the host’s server', () => {
+  const withCorefiles = (change: (text: string) => string, topology = base): Look =>
+    applied(
+      topology,
+      planApply(topology, seen(topology)).steps.flatMap(({ action, ...step }) =>
+        action.kind === 'resolver-run'
+          ? { ...step, action: { ...action, corefile: change(action.corefile) } }
+          : [],
+      ),
+    );
+  const omitted = withCorefiles(withoutLocalAgent);
+
+  it('needs no change, and is recognized on a host', () => {
+    expect(isConverged(planApply(base, omitted))).toBe(true);
+    const full = corefileOf(planApply(base, seen(base)));
+    const isRecognized = (text: string) =>
+      parseDns(sections(text.replace(/^/gm, 'corefile=')), { subnets: [], running: [] }, []).surroundings
+        ?.omitsLocalAgent;
+    expect([full, withoutLocalAgent(full)].map(isRecognized)).toEqual([undefined, true]);
+    expect(upstreamIn(withoutLocalAgent(full))).toEqual(upstreamIn(full));
+  });
+
+  it.each<[string, (text: string) => string]>([
+    ['without the padding', (text) => text.replace('127.0.0.1:8600 ', '')],
+    ['with another change', (text) => withoutLocalAgent(text).replace('max_fails 1', 'max_fails 2')],
+  ])('is rewritten %s', (_, change) => {
+    expect(changes(planApply(base, withCorefiles(change)))).toEqual(['resolver-run']);
+  });
+
+  it('keeps the server out when it gets new settings', () => {
+    const changed = document({ upstream: ['192.0.2.9'] });
+    expect(corefileOf(planApply(changed, omitted))).toBe(
+      withoutLocalAgent(corefileOf(planApply(changed, applied(base)))),
+    );
+  });
+
+  it('gets the agent back where no watchdog would do that', () => {
+    const datacenters = base.datacenters.map((datacenter) => ({
+      ...datacenter,
+      nodes: datacenter.nodes.map((node, index) =>
+        index === 0 ? node : { ...node, role: 'client' as const },
+      ),
+    }));
+    const sole = { ...base, datacenters };
+    for (const plan of [
+      planApply(document({ watchdog: false }), omitted),
+      planApply(sole, withCorefiles(withoutLocalAgent, sole)),
+    ]) {
+      const written = plan.steps.flatMap(({ action }) =>
+        action.kind === 'resolver-run' ? action.corefile : [],
+      );
+      expect(written.map(lacksLocalAgent)).toEqual([false, false, false]);
+    }
+  });
+});
+
+it('gives a server’s watchdog the address of its HTTP API, and a client’s none', () => {
+  const hosts = base.hosts.map((host, index) =>
+    index === 1 ? { ...host, httpApi: '192.0.2.2:8510' } : host,
+  );
+  const datacenters = base.datacenters.map((datacenter) => ({
+    ...datacenter,
+    nodes: datacenter.nodes.map((node, index) => (index === 2 ? { ...node, role: 'client' as const } : node)),
+  }));
+  const apis = desiredNodes({ ...base, hosts, datacenters }).map(({ dns }) =>
+    /^api_address=(.*)\napi_port=(.*)$/m
+      .exec(dns?.resolver?.watchdog[0]?.content ?? '')
+      ?.slice(1)
+      .join(' '),
+  );
+  expect(apis).toEqual(['127.0.0.1 8500', '192.0.2.2 8510', "'' ''"]);
 });
 
 describe.each(SOURCES)('a resolver that follows the %s', (source, topology) => {

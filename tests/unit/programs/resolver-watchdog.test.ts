@@ -15,7 +15,7 @@ const { script, pause, lock } = watchdogPaths(CLUSTER);
 const DIGEST = `sha256:${'a'.repeat(64)}`;
 
 const DOCKER = `case $* in
-  events* | *status=exited* | *status=running) ;;
+  events* | *raftyard.cluster=* | *raftyard.registrar=* | *status=running | *HostnamePath*) ;;
   ps*) [ ! -s /run/state ] || echo r1 ;;
   *State.Status*) cat /run/state ;;
   *State.Pid*) cat /run/pid ;;

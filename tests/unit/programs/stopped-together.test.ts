@@ -1,4 +1,4 @@
-/** Which containers the resolver's watchdog starts after they were stopped together with the resolver. */
+/** Which containers the resolver's watchdog starts after they were stopped together with the resolver, or Docker failed to restart them. */
 import { statSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { resolverPaths } from '../../../src/shared/capabilities/dns/desired/resolver.js';
@@ -10,6 +10,7 @@ import { ANSWERS, CLUSTER, SOCKET, watchdogScript } from './watchdog-script.js';
 
 const { script, pause, stops, kept } = watchdogPaths(CLUSTER);
 const DATA = '/var/lib/docker/volumes/a volume/_data';
+const CONTAINERS = '/var/lib/docker/containers';
 const RECORD = `${workPrefix(CLUSTER)}run`;
 
 /** The resolver stops at second 0, when the watchdog's clock starts. */
@@ -23,16 +24,22 @@ date -d "@$((${EPOCH} + now))" "$@"`;
 
 /** Each container is a file in /run/is, and each running application one in /run/apps. */
 const DOCKER = `for last; do :; done
+describe() {
+  if grep -q ' running ' /run/is/$id; then state='running 7'; else state='exited 0'; fi
+  if grep -q failed /run/is/$id; then outcome=failed; else outcome=fine; fi
+  echo "$kind $id $state $outcome ${CONTAINERS}/$id/hostname"
+}
 case $* in
   events*Actor.ID*) cat /run/signaled ;;
   events*) cat /run/events ;;
   ps*raftyard.resolver=${CLUSTER}*) echo resolver ;;
-  ps*raftyard.cluster=${CLUSTER}*status=exited) cd /run/is; grep -ls ' exited ' agent* || : ;;
-  ps*raftyard.registrar=${CLUSTER}*status=exited) cd /run/is; grep -ls ' exited ' registrar || : ;;
+  ps*raftyard.cluster=${CLUSTER}*) cd /run/is; ls agent* 2>/dev/null || : ;;
+  ps*raftyard.registrar=${CLUSTER}*) echo registrar ;;
   'ps -q') ls /run/apps; cd /run/is; grep -l ' running ' * || : ;;
   ps*status=running) ls /run/apps ;;
   inspect*Labels*) shift 3; cd /run/apps; cat "$@" ;;
   inspect*Mounts*) cat /run/mounts ;;
+  inspect*State.Pid*) kind=\${3%% *}; shift 3; for id; do describe; done ;;
   inspect*) cat /run/is/$last ;;
   *' resolver') printf %100s >${SOCKET} ;;
   *) IFS=. read -r now _ </proc/uptime; echo "$now: $*" >>/run/actions; sed -i 's/ exited / running /' /run/is/$last ;;
@@ -43,13 +50,15 @@ interface Run {
   readonly started?: number;
   readonly finished?: number;
   readonly policy?: string;
+  /** Docker has recorded an error. */
+  readonly failed?: boolean;
 }
 
 const own = (
   name: string,
-  { status = 'exited', started = -500, finished = 0.1, policy = 'always' }: Run,
+  { status = 'exited', started = -500, finished = 0.1, policy = 'always', failed }: Run,
 ) => ({
-  [`/run/is/${name}`]: `/our-${name} ${status} ${at(started)} ${at(finished)} ${policy}\n`,
+  [`/run/is/${name}`]: `/our-${name} ${status} ${at(started)} ${at(finished)} ${policy} ${failed ? 'failed' : ''}\n`,
 });
 const agent = (run: Run) => own('agent', run);
 
@@ -85,14 +94,23 @@ async function watch({ seconds = 3, readsVariables, files = {}, stubs = {} }: St
     '/run/is/resolver': `exited ${at(-500)} ${at(0)}\n`,
     ...agent({}),
     ...own('registrar', {}),
-    '/run/mounts': `/opt/consul/config\n${DATA}\n\n`,
+    '/proc/7/cgroup': '',
+    '/run/room': '2560 4096 100 1000\n',
+    '/run/mounts': `${CONTAINERS}/id/hostname\n/opt/consul/config\n${DATA}\n\n`,
     [`${DATA}/serf/local.snapshot`]: '',
     '/run/apps/other': application(0.5, {}),
     '/run/apps/web': application(0.5),
     ...files,
   };
   for (const [path, content] of Object.entries(all)) if (content !== null) host.write(path, content);
-  host.stub({ docker: DOCKER, date: DATE, systemctl: 'echo running', chgrp: '', ...stubs });
+  host.stub({
+    docker: DOCKER,
+    date: DATE,
+    systemctl: 'echo running',
+    chgrp: '',
+    stat: 'cat /run/room',
+    ...stubs,
+  });
   const outcome = await host.run(script);
   expect(outcome.code).toBe(0);
   return { ...outcome, host, actions: (host.read('/run/actions') ?? '').trim().replaceAll('\n', ', ') };
@@ -147,6 +165,7 @@ describe('after all containers were stopped, the watchdog', () => {
     ['leaves an agent whose data is gone', { files: { [`${DATA}/serf/local.snapshot`]: null } }, REGISTRAR],
     ['creates no agent', { files: { '/run/is/agent': null } }, REGISTRAR],
 
+    ['waits for free space', { seconds: 22, files: { '/run/room': '0 4096 100 1000\n', ...later(15, { '/run/room': '9999 4096 100 1000' }) } }, both(21)],
     ['starts nothing during a shutdown', { stubs: systemIs('stopping') }, ''],
     ['starts them although another unit has failed', { stubs: systemIs('degraded') }, BOTH],
     ['starts nothing while Raftyard holds its lock', { files: { [`${lockPath(CLUSTER)}/holder`]: '' } }, ''],
@@ -156,7 +175,7 @@ describe('after all containers were stopped, the watchdog', () => {
     ['starts nothing while it is paused', { files: { ...ANSWERS, [stops]: nanoseconds(0), [pause]: '90\n' } }, ''],
 
     ['starts nothing if the state of the system is unknown', { stubs: systemIs('') }, ''],
-    ['starts nothing if it cannot list the agents', { stubs: failing('*status=exited') }, ''],
+    ['starts nothing if it cannot list the agents', { stubs: failing('*raftyard.cluster=*') }, ''],
     ['starts nothing if it cannot inspect the agent', { stubs: failing('*RestartPolicy*') }, ''],
     ['starts nothing if it cannot list the applications', { stubs: failing('*status=running') }, ''],
     ['starts nothing if it cannot read their labels', { stubs: failing('*Labels*') }, ''],
@@ -187,6 +206,47 @@ describe('after all containers were stopped, the watchdog', () => {
     });
     expect(stdout.match(/.*stays stopped.*/g)).toEqual([expect.stringContaining('peers.json')]);
     expect(actions).toBe(REGISTRAR);
+  });
+});
+
+describe('after Docker failed to restart them, the watchdog', () => {
+  const FAILED = { finished: -60, failed: true };
+  const RESOLVER_RUNS = { ...ANSWERS, '/run/is/resolver': `running ${at(-500)} ${at(-501)}\n` };
+  const BOTH_FAILED = { ...RESOLVER_RUNS, ...NO_APPLICATION, ...agent(FAILED), ...own('registrar', FAILED) };
+  const ONLY_REGISTRAR = '0: start registrar';
+  const room = (figures: string) => ({ '/run/room': `${figures}\n` });
+  const RUNNING = { ...agent({ status: 'running' }), ...own('registrar', { status: 'running' }) };
+  const dies = `${later(24, own('registrar', FAILED))['/run/at/24']}; rm -r /proc/7`;
+
+  // biome-ignore format: one case per line
+  it.each<[string, State, string]>([
+    ['starts the agent, then the registrar, once', { seconds: 70 }, both(0)],
+    ['notices the end of a process, of which a full disk has no record', { seconds: 32, files: { ...RUNNING, '/run/at/24': dies } }, '30: start registrar'],
+    ['starts them although the resolver has failed too', { files: { [SOCKET]: '', '/run/is/resolver': `exited ${at(-500)} ${at(-60)} failed\n`, [pause]: '1\n' }, seconds: 32 }, both(31)],
+    ['waits for free blocks', { seconds: 72, files: { ...room('2559 4096 100 1000'), ...later(44, room('2560 4096 100 1000')) } }, both(70)],
+    ['starts nothing without free blocks', { files: room('2559 4096 100 1000') }, ''],
+    ['starts nothing without free inodes', { files: room('9999 4096 99 1000') }, ''],
+    ['needs no free inodes where there is no limit', { files: room('9999 4096 0 0') }, both(0)],
+    ['starts nothing if only the data has no room', { stubs: { stat: `case $* in *_data) echo 0 4096 0 9 ;; *) cat /run/room ;; esac` } }, ''],
+    ['starts nothing if only Docker has no room', { stubs: { stat: `case $* in */containers/id) echo 0 4096 0 9 ;; *) cat /run/room ;; esac` } }, ''],
+    ['starts nothing if the free space is unknown', { stubs: { stat: 'exit 1' } }, ''],
+    ['leaves an agent without an error', { files: agent({ finished: -60 }) }, ONLY_REGISTRAR],
+    ['leaves an agent with the policy no', { files: agent({ ...FAILED, policy: 'no' }) }, ONLY_REGISTRAR],
+    ['leaves an agent with unless-stopped', { files: agent({ ...FAILED, policy: 'unless-stopped' }) }, ONLY_REGISTRAR],
+    ['starts it when it gets its policy back', { seconds: 52, files: { ...agent({ ...FAILED, policy: 'no' }), [`${CONTAINERS}/agent/config.v2.json`]: 'a', ...later(44, { ...agent(FAILED), [`${CONTAINERS}/agent/config.v2.json`]: 'b' }) } }, `${ONLY_REGISTRAR}, 50: start agent`],
+    ['leaves an agent that has never run', { files: agent({ ...FAILED, status: 'created' }) }, ONLY_REGISTRAR],
+    ['leaves an agent that Raftyard stopped', { files: { [kept]: `agent ${at(-500)}\n` } }, ONLY_REGISTRAR],
+    ['leaves an agent that has a peers.json', { files: { [`${DATA}/raft/peers.json`]: '[]' } }, ONLY_REGISTRAR],
+    ['leaves an agent whose data is gone', { files: { [`${DATA}/serf/local.snapshot`]: null } }, ONLY_REGISTRAR],
+    ['leaves an agent while all containers are stopped', { seconds: 70, files: { [stops]: nanoseconds(0), ...own('registrar', {}) } }, ''],
+    ['starts nothing during a shutdown', { stubs: systemIs('stopping') }, ''],
+    ['starts nothing while Raftyard holds its lock', { files: { [`${lockPath(CLUSTER)}/holder`]: '' } }, ''],
+    ['starts nothing during an unfinished change', { files: { [`${RECORD}.open`]: '' } }, ''],
+    ['waits for the end of a pause', { seconds: 32, files: { [pause]: '9\n' } }, both(30)],
+    ['starts nothing if it cannot inspect them', { stubs: failing('*RestartPolicy*') }, ''],
+    ['repeats a refused start', { seconds: 42, files: later(24, { '/run/mended': '' }), stubs: failing(`'start agent'`, '[ ! -e /run/mended ]') }, `${ONLY_REGISTRAR}, 40: start agent`],
+  ])('%s', async (_, state, expected) => {
+    expect((await watch({ ...state, files: { ...BOTH_FAILED, ...state.files } })).actions).toEqual(expected);
   });
 });
 
@@ -249,6 +309,6 @@ describe('the watchdog’s cost', () => {
 
 it('lets those who may use Docker add to the agents that stay stopped', async () => {
   const { host, calls } = await watch({ files: ANSWERS });
-  expect(calls).toEqual([`chgrp --reference=/var/run/docker.sock ${kept}`]);
+  expect(calls[0]).toBe(`chgrp --reference=/var/run/docker.sock ${kept}`);
   expect(statSync(host.path(kept)).mode & 0o777).toBe(0o620);
 });

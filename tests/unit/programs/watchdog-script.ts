@@ -23,9 +23,15 @@ read() {
 interface Options {
   readonly digest?: string | undefined;
   readonly readsVariables?: boolean | undefined;
+  readonly serverApi?: string | undefined;
+  /** Further functions that replace builtins. */
+  readonly functions?: string;
 }
 
-export function watchdogScript(seconds: number, { digest, readsVariables = false }: Options): string {
+export function watchdogScript(
+  seconds: number,
+  { digest, readsVariables = false, serverApi, functions = '' }: Options,
+): string {
   const container = {
     name: 'resolver',
     image: 'coredns:1',
@@ -34,6 +40,8 @@ export function watchdogScript(seconds: number, { digest, readsVariables = false
     binds: [],
   };
   const resolver = { container, image: { from: 'coredns:1', digest } } as unknown as DesiredResolver;
-  const text = watchdogFiles(CLUSTER, { ...resolver, readsVariables })[0]?.content ?? '';
-  return text.replace('\n', () => `\n${builtins(seconds)}\n`).replace('/dev/udp/', '/run/udp/');
+  const text = watchdogFiles(CLUSTER, { ...resolver, readsVariables, serverApi })[0]?.content ?? '';
+  return text
+    .replace('\n', () => `\n${builtins(seconds)}\n${functions}\n`)
+    .replace(/\/dev\/(udp|tcp)\//g, '/run/$1/');
 }

@@ -6,6 +6,7 @@ import { UPLINK_FILE } from '../../../shared/capabilities/dns/desired/host-serve
 import {
   DNSMASQ_SERVERS,
   hasShortNames,
+  lacksLocalAgent,
   resolverPaths,
   sourceIn,
   upstreamIn,
@@ -145,7 +146,11 @@ function presentResolver(all: Sections) {
   const source = sourceIn(corefile);
   const followed = source === 'host' || source === 'stub' ? upstreamIn(corefile) : undefined;
   const watchdog = (['active', 'unsupported'] as const).find((state) => state === first(all, 'watchdog'));
-  return { shortNames: hasShortNames(corefile), ...defined({ source, followed, watchdog }) };
+  return {
+    shortNames: hasShortNames(corefile),
+    ...defined({ source, followed, watchdog }),
+    ...(lacksLocalAgent(corefile) && { omitsLocalAgent: true }),
+  };
 }
 
 /** A link-local IPv6 address needs an interface. An IPv4 one does not, and some clouds have no other server. The watchdog cannot read the mixed notation. */

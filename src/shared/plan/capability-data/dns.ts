@@ -71,6 +71,8 @@ interface Surroundings {
   readonly source?: UpstreamSource;
   /** Those servers, if they are the host's. */
   readonly followed?: readonly string[];
+  /** The watchdog has taken the host's server out of the present resolver's list. */
+  readonly omitsLocalAgent?: boolean;
   /** Absent if the resolver's watchdog could run, but does not. */
   readonly watchdog?: 'active' | 'unsupported';
   /** The containers that get the engine's DNS servers, but cannot reach their host. */

@@ -1,11 +1,13 @@
+import { API_PORT } from '../../../consul/ports.js';
 import { bridgeAddress, bridgeOn, LOW_PORTS, readsVariable } from '../../../desired/discovered.js';
 import { sparesBusyHosts } from '../../../desired/engine-restart.js';
 import { desiredImage } from '../../../desired/image.js';
 import { resolverPath } from '../../../desired/paths.js';
-import type { AgentListeners, DesiredDns, DesiredResolver } from '../../../desired/types.js';
+import type { AgentListeners, DesiredDns, DesiredFile, DesiredResolver } from '../../../desired/types.js';
 import { groupBy } from '../../../group-by.js';
 import { oncePer } from '../../../memo.js';
 import { allNodes } from '../../../topology/create.js';
+import { httpApiOf } from '../../../topology/listen.js';
 import { registrarSettingsOf } from '../../../topology/registrar-preview.js';
 import type { Topology } from '../../../topology/types.js';
 import { defined } from '../../../values/defined.js';
@@ -32,22 +34,35 @@ const commonParts = oncePer((topology: Topology) => {
   if (wanted === undefined) return undefined;
   const runs = { container: resolverContainer(topology.id, wanted.image), image: desiredImage(wanted) };
   const readsVariables = registrarSettingsOf(topology).variables !== false;
+  const watchdogs = new Map<string | undefined, readonly DesiredFile[]>();
+  const watchdogFor = (serverApi: string | undefined): readonly DesiredFile[] => {
+    if (topology.dns?.watchdog === false) return [];
+    const files =
+      watchdogs.get(serverApi) ?? watchdogFiles(topology.id, { ...runs, readsVariables, serverApi });
+    watchdogs.set(serverApi, files);
+    return files;
+  };
   return {
     ...runs,
-    watchdog: topology.dns?.watchdog === false ? [] : watchdogFiles(topology.id, { ...runs, readsVariables }),
+    watchdogFor,
     ...(!hasOption(parseImage(wanted.image).tag, 'read_timeout') && { withoutTimeouts: true as const }),
   };
 });
 
 /** Returns the resolver of a host; undefined if the document has none. */
-function desiredResolver({ topology, node }: Placement): DesiredResolver | undefined {
+function desiredResolver({ topology, node, host }: Placement): DesiredResolver | undefined {
   const common = commonParts(topology);
   if (common === undefined) return undefined;
   const servers = serversByNode(topology).get(node.name) ?? [];
   const { hosts, localUpstream, upstream = [] } = topology.dns ?? {};
+  const { watchdogFor, ...shared } = common;
+  const serverApi = node.role === 'server' ? (httpApiOf(host) ?? `127.0.0.1:${API_PORT}`) : undefined;
   return {
-    ...common,
-    servers: servers.filter((server) => server.node.name !== node.name).map(({ host }) => host.advertise),
+    ...shared,
+    watchdog: watchdogFor(serverApi),
+    servers: servers
+      .filter((server) => server.node.name !== node.name)
+      .map((server) => server.host.advertise),
     shortNames: topology.dns?.shortNames !== false,
     ...(localUpstream === true && { asksStub: true }),
     ...(hosts && (localUpstream === true || upstream.some(isLoopback)) && { hostPort: true }),

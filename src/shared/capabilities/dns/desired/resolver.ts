@@ -29,7 +29,16 @@ export const DNSMASQ_SERVERS = `grep -rhs '^server=[0-9]' ${DNSMASQ_FILES}`;
 /** A name that the resolver answers by itself, which shows that it can be reached whatever the state of Consul. */
 export const RESOLVER_OWN_NAME = 'resolver.raftyard.internal';
 
-const LOCAL_AGENT = `127.0.0.1:${AGENT_DNS_PORT}`;
+export const LOCAL_AGENT = `127.0.0.1:${AGENT_DNS_PORT}`;
+
+/**
+ * How a list of agents begins, and what the watchdog writes over that while the host's server stays behind the leader. A full disk has no
+ * room for a new file, so both have the same length.
+ */
+export const AGENT_LIST = {
+  withLocal: `forward . ${LOCAL_AGENT} `,
+  withoutLocal: `forward . ${' '.repeat(LOCAL_AGENT.length)} `,
+} as const;
 
 /** Returns the name of a cluster's resolver container, which is the same on every host. */
 export const resolverName = (clusterId: string): string => `raftyard-resolver-${clusterId.slice(0, 8)}`;
@@ -171,6 +180,12 @@ export const withLocalAgent = (text: string, position: 'first' | 'last'): string
     const ordered = position === 'first' ? [LOCAL_AGENT, ...servers] : [...servers, LOCAL_AGENT];
     return `${start}${ordered.join(' ')}${end}`;
   });
+
+/** Returns a Corefile as the watchdog leaves it when it has taken the host's server out. */
+export const withoutLocalAgent = (text: string): string =>
+  text.replaceAll(AGENT_LIST.withLocal, AGENT_LIST.withoutLocal);
+
+export const lacksLocalAgent = (text: string): boolean => text.includes(AGENT_LIST.withoutLocal);
 
 /**
  * Returns the resolver's container. Its configuration label does not depend on the Corefile, which a running resolver can reload.

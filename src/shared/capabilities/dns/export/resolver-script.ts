@@ -10,12 +10,14 @@ import { commandLine, quote } from '../../../shell/quote.js';
 import { HOST_SERVERS_FUNCTION } from '../desired/host-servers.js';
 import { LOOKUP_SCRIPT } from '../desired/lookup-script.js';
 import {
+  AGENT_LIST,
   corefile,
   RESOLVER_LABEL,
   RESOLVER_OWN_NAME,
   resolverPaths,
   SOURCE_COMMENT,
 } from '../desired/resolver.js';
+import { mayOmitLocalAgent } from '../desired/watchdog.js';
 import {
   CAN_WATCH,
   installWatchdog,
@@ -30,9 +32,10 @@ export const COMPOSE_VARIABLE = 'CONSUL_COMPOSE';
 
 /** Returns the resolver's variables and functions. The Corefile has placeholders for the addresses that only the host knows. */
 export function resolverSettings(
-  { clusterId, container: agent, dns, workdir }: DesiredNode,
+  node: DesiredNode,
   { container, image, ...settings }: DesiredResolver,
 ): string[] {
+  const { clusterId, container: agent, dns, workdir } = node;
   const paths = resolverPaths(clusterId);
   const upstream = dns?.upstream.length ? dns.upstream : ['@upstream@'];
   const template = corefile({ ...settings, bridge: '@address@', upstream, source: '@source@' });
@@ -42,6 +45,7 @@ export function resolverSettings(
     `label=${quote(`label=${RESOLVER_LABEL}=${clusterId}`)}`,
     `configuration=${quote(container.labels[CONFIG_LABEL] ?? '')}`,
     `corefile=${quote(paths.corefile)}`,
+    `may_omit_agent=${mayOmitLocalAgent(node) ? 'yes' : 'no'}`,
     `agent_image=${quote(agent.image)}`,
     '# Values in single quotes are meant literally.',
     '# shellcheck disable=SC2016',
@@ -140,6 +144,10 @@ write_corefile() {
 get_image
 wanted=$(printf '%s\\n' "$template" | sed -e "s|@address@|$address|g" -e "s|@source@|$source|" -e "s|@upstream@|$upstream|g")
 previous=$(cat "$corefile" 2>/dev/null || true)
+# The watchdog takes this host's server out of the list while it stays behind the leader, and puts it back later.
+if [ "$may_omit_agent" = yes ] && grep -qsF '${AGENT_LIST.withoutLocal}' "$corefile"; then
+  wanted=$(printf '%s\\n' "$wanted" | sed 's/${AGENT_LIST.withLocal}/${AGENT_LIST.withoutLocal}/')
+fi
 state=$(docker inspect --type container --format '{{.State.Status}} {{.Image}} {{index .Config.Labels "${CONFIG_LABEL}"}}' "$name" 2>/dev/null || true)
 if [ -n "$state" ] && ! docker ps -a --filter "$label" --format '{{.Names}}' | grep -qxF "$name"; then
   fail "A container named $name exists, but it is not the resolver of this cluster. Rename or remove it."

@@ -9,10 +9,17 @@ import { compareCompanionImage } from '../../../plan/host/companion.js';
 import { fileAt } from '../../../plan/host/files.js';
 import { isLoopback } from '../../../values/index.js';
 import { resolverFile } from '../desired/index.js';
-import { corefile, HOST_ENDPOINT, resolverPaths, withLocalAgent } from '../desired/resolver.js';
+import {
+  corefile,
+  HOST_ENDPOINT,
+  resolverPaths,
+  withLocalAgent,
+  withoutLocalAgent,
+} from '../desired/resolver.js';
+import { mayOmitLocalAgent } from '../desired/watchdog.js';
 import { isDefault } from './engine-need.js';
 import { chooseUpstream } from './upstream.js';
-import { hasWatchdog } from './watchdog.js';
+import { canWatch, hasWatchdog } from './watchdog.js';
 
 /** Returns whether the host's agent answers the containers itself, so that a resolver cannot have that address yet. */
 const agentHoldsPort = ({ listeners }: ReachableFacts): boolean =>
@@ -50,6 +57,11 @@ export function resolverChange(
   // Without the bridge's address, the watchdog could not leave it out of the host's servers.
   const text =
     handover === undefined ? complete : corefile({ ...settings, bridge: undefined, source: 'fixed' });
+  // Only the watchdog decides when a server that has fallen behind is asked again, so new settings leave it out too.
+  const mayOmit = mayOmitLocalAgent(node) && canWatch(facts) && handover === undefined;
+  const accepted = mayOmit ? [text, withoutLocalAgent(text)] : [text];
+  const staysOmitted = mayOmit && facts.dns?.surroundings?.omitsLocalAgent === true;
+  const toWrite = (full: string): string => (staysOmitted ? withoutLocalAgent(full) : full);
   const { containers = [], image } = facts.dns?.resolver ?? {};
   const [existing, ...leftovers] = containers;
   const { lacksImage, otherImage } = compareCompanionImage(
@@ -66,15 +78,15 @@ export function resolverChange(
     ['missing', existing === undefined],
     ['stopped', !containers.some(({ running }) => running)],
     ['differs', differs],
-    ['settings', fileAt(facts, paths.corefile)?.sha256 !== sha256Hex(text)],
+    ['settings', !accepted.some((one) => sha256Hex(one) === fileAt(facts, paths.corefile)?.sha256)],
   ];
   const cause = causes.find(([, holds]) => holds)?.[0];
   return {
     ...(cause === undefined
       ? {}
-      : { resolver: { cause, corefile: text, lacksImage: lacksImage && cause !== 'settings' } }),
+      : { resolver: { cause, corefile: toWrite(text), lacksImage: lacksImage && cause !== 'settings' } }),
     ...(handover === undefined ? {} : { handover }),
-    ...(waitsForStub && { finalCorefile: corefile({ ...wanted, upstream, source, bridge }) }),
+    ...(waitsForStub && { finalCorefile: toWrite(corefile({ ...wanted, upstream, source, bridge })) }),
   };
 }
 

@@ -11,7 +11,7 @@ import { commandLine } from '../../../shell/quote.js';
 import { msg } from '../../../text/index.js';
 import { installedPaths, watchdogPaths } from '../desired/watchdog-control.js';
 
-const canWatch = ({ systemd, dns }: ReachableFacts): boolean =>
+export const canWatch = ({ systemd, dns }: ReachableFacts): boolean =>
   systemd && dns?.surroundings?.watchdog !== 'unsupported';
 
 export const hasWatchdog = ({ clusterId }: DesiredNode, facts: ReachableFacts): boolean =>
@@ -64,7 +64,7 @@ export function addWatchdog(lane: Lane, files: NonNullable<DnsNeed['watchdog']>)
       : {
           title: msg`Start the resolver’s watchdog on ${host}`,
           before: msg`the resolver’s watchdog is missing, stopped or outdated`,
-          after: msg`a systemd unit revives the resolver, and keeps its upstream servers current`,
+          after: msg`a systemd unit keeps the resolver’s answers current, and revives it, the agent and the registrar`,
           needsRoot: true,
           commands: [
             ...files.map(({ path }) => `write ${path}`),

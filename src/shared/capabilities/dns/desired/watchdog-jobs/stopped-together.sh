@@ -1,13 +1,13 @@
+#!/usr/bin/env bash
 # Starts the agent and the registrar if they were stopped together with the resolver, once a labeled container runs again. Times are
 # Docker's, in nanoseconds. A failed read starts nothing.
 
 # The labels of the two containers, and the program that finds labeled containers.
 : "${agent_label:?}" "${registrar_label:?}" "${labeled_awk:?}" "${reads_variables:?}"
-# The times at which the resolver was stopped, and the agents that stay stopped, each with its ID and the time of its start.
-: "${stops_file:?}" "${kept_file:?}"
-# What exists while an operation of Raftyard is unfinished.
-: "${run_lock:?}" "${work_prefix:?}" "${restart_home:?}"
+# The times at which the resolver was stopped.
+: "${stops_file:?}" "${now:?}"
 
+next_listing=0 examined=''
 second=1000000000
 # By default, Docker kills a container 10 seconds after it was told to stop.
 stopping_time=$((12 * second))
@@ -20,18 +20,6 @@ note_stop() {
   docker events --since "$3" --until 0s --filter "container=$1" --filter event=kill --format '{{.TimeNano}}'
   [ "$2" != exited ] || time_of "$4"
 } >>"$stops_file"
-
-# Starts no process.
-has_unfinished_work() {
-  for path in "$run_lock" "$restart_home" "$work_prefix"*.open; do
-    [ ! -e "$path" ] || return 0
-  done
-  return 1
-}
-
-is_host_up() {
-  case $(systemctl is-system-running) in running | degraded | starting) ;; *) return 1 ;; esac
-}
 
 # shared_stop STARTED FINISHED: prints the stop of the resolver that also ended this run of a container, if there is one. A server can exit
 # just before the resolver. A client first leaves the cluster, until Docker kills it after 10 seconds.
@@ -93,58 +81,27 @@ forget_outlived() {
   for stop in $stops; do echo "$stop"; done >"$stops_file"
 }
 
-# Prints why an agent's data forbids its start, if it does. Every agent that has run has a directory named serf.
-data_problem() {
-  mounts=$(docker inspect --format '{{range .Mounts}}{{println .Source}}{{end}}' "$1") || return
-  problem='its data cannot be found'
-  while IFS= read -r folder; do
-    if [ -e "$folder/raft/peers.json" ]; then
-      problem='it has a raft/peers.json'
-      break
-    fi
-    [ ! -d "$folder/serf" ] || problem=
-  done <<END
-$mounts
-END
-  echo "$problem"
-}
-
 # start_if_due agent|registrar ID: sets $is_waiting if the container may be started later.
 start_if_due() {
-  about=$(docker inspect --format '{{.Name}} {{.State.Status}} {{.State.StartedAt}} {{.State.FinishedAt}} {{.HostConfig.RestartPolicy.Name}}' "$2") || return
-  read -r name status started finished policy <<END
-${about#/}
-END
-  # An apply or a recovery turns the restart policy off before it stops an agent.
-  [ "$status $policy" = 'exited always' ] || return 0
-  case $kept in *"$2 $started"*) return 0 ;; esac
+  local started finished
+  inspect_run "$2" || return
+  is_meant_to_run "$2" || return 0
   stopped=$(shared_stop "$started" "$finished") || return
   [ -n "$stopped" ] || return 0
   is_waiting=1
   [ "$latest_start" -gt "$stopped" ] || return 0
-  if [ "$1" = agent ]; then
-    problem=$(data_problem "$2") || return
-    if [ -n "$problem" ]; then
-      log "The agent $name stays stopped, because $problem."
-      echo "$2 $started" >>"$kept_file"
-      return
-    fi
-  fi
-  is_host_up && ! has_unfinished_work || return
-  log "Starting the $1 $name, which was stopped together with the resolver, because a labeled container runs again."
-  # After a refusal, the next attempt can wait for a minute.
-  docker start "$2" >/dev/null || :
+  start_safely "$1" "$2" 'which was stopped together with the resolver, because a labeled container runs again'
 }
 
 start_each() {
-  ids=$(docker ps -aq --no-trunc --filter "label=$2" --filter status=exited) || return
+  ids=$(containers_with "$2") || return
   for id in $ids; do start_if_due "$1" "$id" || return; done
 }
 
 # Forgets the stops once nothing waits, and nothing can still be stopping. Fails if it must be called again soon.
 start_stopped() {
   is_waiting='' is_undecided=''
-  began=$(date +%s%N) && stops=$(cat "$stops_file") && kept=$(cat "$kept_file") || return
+  began=$(date +%s%N) && stops=$(cat "$stops_file") || return
   read_applications && forget_outlived || return
   start_each agent "$agent_label" && start_each registrar "$registrar_label" || return
   [ -z "$is_undecided" ] || return
@@ -152,4 +109,15 @@ start_stopped() {
     [ "$began" -gt $((stop + 30 * second)) ] || return 0
   done
   [ -n "$is_waiting" ] || rm -f "$stops_file"
+}
+
+examine_stop_at_once() { next_listing=0 examined=''; }
+
+# After a stop of the resolver, lists the running containers every 10 seconds. It looks closer when they change, and once a minute.
+follow_stop() {
+  [ -s "$stops_file" ] && ((now >= next_listing)) && ! has_unfinished_work || return 0
+  next_listing=$((now + 10))
+  local listing
+  listing="$((now / 60)) $(if_allowed docker ps -q)" || return
+  [ "$listing" = "$examined" ] || { if_allowed start_stopped && examined=$listing; }
 }
