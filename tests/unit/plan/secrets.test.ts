@@ -23,6 +23,7 @@ import {
   stepsOfKind,
   VALUES,
 } from './secured.js';
+import { withDeadMembers } from './six-hosts.js';
 
 /** Returns the facts with the agent of docker02 stopped. */
 function stopped(facts: Facts, change: Partial<ContainerFacts> = {}): Facts {
@@ -270,13 +271,18 @@ describe('rotating the key', () => {
   const done = at([3, 3, 3], applied(secured));
 
   it('begins only after a stopped client has rejoined', () => {
-    const nodes = secured.datacenters
-      .flatMap((one) => one.nodes)
-      .map((node) => (node.host === 'docker02' ? { ...node, role: 'client' as const } : node));
-    const withClient = { ...secured, datacenters: [{ name: 'dc1', nodes }] };
-    const facts = stopped(at([3, 3, 3], applied(withClient)));
+    const [server, client] = secured.datacenters.flatMap((one) => one.nodes);
+    if (server === undefined || client === undefined) throw new Error('the fixture lacks nodes');
+    const nodes = [server, { ...client, role: 'client' as const }];
+    const withClient = {
+      ...secured,
+      hosts: secured.hosts.slice(0, 2),
+      datacenters: [{ name: 'dc1', nodes }],
+    };
+    const facts = withDeadMembers(stopped(at([3, 3], applied(withClient))), 'node2');
     const plan = planApply(withClient, facts, { secrets: knowing(VALUES, true) });
     expect(blockers(plan)).toEqual([]);
+    expect(plan.issues.map(({ code }) => code)).not.toContain('keyring-queued');
     const awaited = before(plan, stepsOfKind(plan, 'keyring')[0] as Step);
     expect(awaited).toContain('docker02/container-start/1');
     expect(awaited).toContain(stepsOfKind(plan, 'members')[0]?.id);

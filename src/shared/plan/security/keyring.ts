@@ -239,6 +239,8 @@ export function removeKeysAfterRotation(builder: PlanBuilder, draft: Draft): voi
 export function warnOfQueuedRequests(builder: PlanBuilder, draft: Draft): void {
   if (!builder.steps.some(({ action }) => action.kind === 'keyring' || action.kind === 'keyring-repair'))
     return;
+  // A rotation waits for the agents that the plan starts.
+  if (draft.rollOut.change === 'rotation' && draft.rollOut.now.size > 1) return;
   const [only, ...others] = agentsIn(draft).filter(({ present }) => present);
   if (only === undefined || others.length > 0) return;
   builder.issue({
