@@ -33,8 +33,8 @@ const servers: Server[] = [];
 const sockets = new Set<Socket>();
 const pools: HostConnector[] = [];
 
-/** Counts the key exchanges in the log of the session's own sshd. */
-const KEY_EXCHANGES = 'journalctl -q _PID=$PPID | grep -c "NEWKEYS received"';
+/** Counts the key exchanges in sshd's log. */
+const KEY_EXCHANGES = 'journalctl -q -t sshd -t sshd-session | grep -c "NEWKEYS received"';
 
 let whole: Topology;
 let one: Topology;
@@ -176,7 +176,8 @@ describe('an sshd', () => {
         const stdin = randomBytes(3 * 1024 ** 2).toString('hex');
         const upload = async (): Promise<string> => (await connection.exec(['sha256sum'], { stdin })).stdout;
         const exchanges = async () => Number((await connection.exec(['sh', '-c', KEY_EXCHANGES])).stdout);
-        while ((await exchanges()) <= 3)
+        const atLogin = await exchanges();
+        while ((await exchanges()) < atLogin + 3)
           for (const sum of await Promise.all([upload(), upload()])) expect(sum).toContain(sha256Hex(stdin));
       } finally {
         await context.close();
