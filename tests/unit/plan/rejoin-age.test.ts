@@ -64,6 +64,7 @@ describe('a cluster that was off for ten days', () => {
       {
         severity: 'confirm',
         code: 'off-too-long',
+        scope: ['node1', 'node2', 'node3'],
         message: expect.stringMatching(
           /^dc1 was stopped for 10 days, .* after 168 hours .*: node1, node2, node3\./,
         ),
