@@ -57,6 +57,7 @@ const POSIX = [
   'cli/secrets',
   'cli/usage',
   'engine/agents/crash-reason',
+  'engine/observe/full-disk',
   'engine/secrets/certificates',
   'export/export',
   'features/pull/cli',
