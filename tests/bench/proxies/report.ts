@@ -96,7 +96,7 @@ export function reportOf(measurement: Measurement): Report {
   const heading = (callers: readonly Figures[], kind: EventKind, events: string): string =>
     `Failed of ${range(callers.map((figures) => sentIn(figures, kind)))} in ${rounds} ${events}`;
   const body = `The guide's proxies run on a third host, on Consul ${consulVersion}. *Fixed upstreams* list the application's two hosts, as with plain
-Compose. Each caller sends 10 requests a second, GET and POST, with keep-alive and a timeout of ${TIMEOUT_MS / 1000} s. After each release, one of them goes silent.
+Compose. Each caller sends 10 requests a second, GET and POST, with keep-alive and a timeout of ${TIMEOUT_MS / 1000} s. After each release, one of those hosts goes silent.
 *Healed* is the time until the last request that failed or took a second.
 
 | Caller | ${heading(oneHost, 'release', 'releases')} | Silent follower / leader: failed | Healed, s |
