@@ -100,6 +100,27 @@ describe('the resolver’s watchdog', () => {
     await untilWebResolves();
   });
 
+  more.it('starts a registrar that Docker failed to restart, once its disk has room', async () => {
+    const id = await onHost('docker ps -q --no-trunc -f label=raftyard.registrar');
+    const folder = `/var/lib/docker/containers/${id}`;
+    const state = () => onHost(`docker inspect -f '{{.State.Status}} {{.State.Error}}' ${id}`);
+    await onHost(
+      `cp -a ${folder} /root/saved; mount -t tmpfs -o size=20m small ${folder}; cp -a /root/saved/. ${folder}`,
+    );
+    try {
+      await onHost(
+        `cat /dev/zero >${folder}/filler || kill -KILL $(docker inspect -f '{{.State.Pid}}' ${id})`,
+      );
+      await until('Docker’s failure', 60_000, async () => /^exited .*no space/.test(await state()));
+      await sleep(2 * QUIET_MS);
+      expect(await onHost('journalctl -q -o cat -t raftyard-resolver')).not.toContain('failed to restart');
+      await onHost(`rm ${folder}/filler`);
+      await until('the registrar', 120_000, async () => (await state()) === 'running');
+    } finally {
+      await onHost(`umount -l ${folder}; rm -r /root/saved`);
+    }
+  });
+
   const stopByRaftyard = async () => {
     const context = newContext(plain);
     await startOrStop(plain, 'node1', 'stop', context, true).finally(() => context.close());

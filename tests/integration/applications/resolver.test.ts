@@ -27,6 +27,7 @@ import {
 } from '../support/resolver-cluster.js';
 import { changesLeft, kinds } from '../support/secured.js';
 import { more } from '../support/steps.js';
+import { describeFullDisk } from './full-disk.js';
 import { describeUnattended } from './unattended.js';
 
 const WEB = 'web.service.consul';
@@ -441,6 +442,8 @@ describe('a running resolver', { timeout: LONG_MS }, () => {
     expect(await changesLeft(cluster.topology, await cluster.secrets())).toBe(0);
   });
 });
+
+describeFullDisk(() => cluster);
 
 describeUnattended(() => cluster);
 

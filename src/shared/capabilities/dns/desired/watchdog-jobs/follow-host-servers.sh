@@ -3,11 +3,12 @@
 
 : "${corefile:?}" "${own_name:?}" "${source_comment:?}" "${uplink_file:?}" "${resolved_file:?}" "${now:?}"
 
-compared=''
+next_reading=0 compared=''
 
 # Succeeds if the resolver should get other upstream servers, and sets $text to its new Corefile.
 is_outdated() {
   IFS= read -r -d '' text <"$corefile"
+  [[ $text != *"${source_comment}fixed"* ]] || return
   local own="([0-9.]+) $own_name"
   local follows="($source_comment(host|stub)[[:space:]]+forward [.] )([^{]+) [{]"
   [[ $text =~ $own ]] && bridge=${BASH_REMATCH[1]} && [[ $text =~ $follows ]] || return
@@ -24,8 +25,10 @@ pass_on_servers() {
   reload "$corefile" "$text" $processes >/dev/null
 }
 
-# Compares the servers when one of the host's lists changes, and every 20 seconds.
+# Reads the host's lists every 4 seconds. It compares the servers when one of them changes, and every 20 seconds.
 follow_host_servers() {
+  ((now >= next_reading)) || return 0
+  next_reading=$((now + 4))
   local listed='' uplinks=''
   {
     IFS= read -r -d '' listed </etc/resolv.conf
