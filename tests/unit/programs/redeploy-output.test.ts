@@ -34,7 +34,7 @@ describe('the program', () => {
   });
 
   it('keeps its lease after SIGHUP, and follows the checks after another', async () => {
-    const docker = `${NEXT}; echo run; ${until('hung-up')}; read -r a; read -r b; read -r c; echo "$a $b $c" >renewed
+    const docker = `${NEXT}; read -r a; echo run; ${until('hung-up')}; read -r a; read -r b; read -r c; echo "$a $b $c" >renewed
       next; kill -HUP 0; echo 'say passes'; echo exit 0`;
     const ship = `kill -HUP 0; : >hung-up; ${until('renewed')}`;
     const { host, code, stdout } = await job(IN_GROUP, ship, docker);
@@ -77,8 +77,9 @@ describe.each(['bash', 'busybox'] as const)('the streams, with the tools beside 
   });
 
   it('ends the command and the turn with Ctrl-C, and prints the last words of the command', async () => {
-    const ship = `trap 'sleep 0.3; echo canceled; trap - INT; kill -INT $$' INT; kill -INT 0; echo never`;
-    const { host, code, stdout } = await job(`${IN_GROUP} | cat`, ship);
+    const ship = `trap 'sleep 0.3; echo canceled; trap - INT; kill -INT $$' INT
+      echo begun; ${until('seen')}; kill -INT 0; echo never`;
+    const { host, code, stdout } = await job(`${IN_GROUP} | { read -r; : >seen; cat; }`, ship);
     expect([code, stdout, host.read('ended')]).toEqual([130, 'canceled\n', undefined]);
   });
 
