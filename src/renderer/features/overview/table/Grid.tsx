@@ -104,10 +104,10 @@ export function Grid({ columns, rows }: Table) {
       <thead>
         <tr aria-rowindex={1}>
           <th scope="col" {...stop(0, headCursor)}>
-            {say(msg`Service`)}
+            <span>{say(msg`Service`)}</span>
           </th>
           <th scope="col" {...stop(1, headCursor)}>
-            {say(msg`Who can connect`)}
+            <span className={styles.wraps}>{say(msg`Who can connect`)}</span>
           </th>
           {columns.map((column, index) => (
             <th
