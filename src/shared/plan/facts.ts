@@ -193,6 +193,7 @@ export type Unread = {
     | 'autopilot'
     | 'raft'
     | 'secondLeader'
+    | 'forwarding'
     | 'tokens']?: Gap;
 };
 

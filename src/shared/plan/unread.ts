@@ -21,6 +21,7 @@ const SUBJECTS: Readonly<Record<keyof Unread, Message>> = {
   autopilot: msg`the autopilot settings`,
   raft: msg`the Raft configuration`,
   secondLeader: msg`whether the server also follows a returned leader`,
+  forwarding: msg`the FORWARD policy of iptables`,
   tokens: msg`the ACL tokens and policies`,
 };
 

@@ -1,5 +1,7 @@
 /** The FORWARD policy of iptables beside Docker's nftables backend. */
 import { expect, it } from 'vitest';
+import type { InspectedHost } from '../../../src/main/capabilities/contract.js';
+import { containerAccessFacts } from '../../../src/main/engine/preflight/container-access.js';
 import { forwardFilterIn, readForwardFilter } from '../../../src/main/probes/forwarding.js';
 import { statusOf } from '../../../src/shared/live/status.js';
 import { blockingIssues, changeCount, planApply } from '../../../src/shared/plan/index.js';
@@ -65,4 +67,18 @@ it('is a warning in a plan, and blocks and changes nothing', () => {
   const issue = plan.issues.find(({ code }) => code === 'forwarding-blocked');
   expect(english(issue?.hint ?? '')).toContain('`iptables -P FORWARD ACCEPT`');
   expect([issue?.severity, blockingIssues(plan), changeCount(plan)]).toEqual(['warning', [], 0]);
+});
+
+it('is not checked in a plan if the rules cannot be read', async () => {
+  const topology = servers(1);
+  const { unread = {} } = await containerAccessFacts({
+    connection: { script: async () => ({ stdout: '' }) },
+    engine: { networks: async () => [] },
+    facts: { docker: { nftables: true }, firewall: {}, workdir: {} },
+  } as unknown as InspectedHost);
+  const { issues } = planApply(
+    topology,
+    onEach(deployed(topology), (host) => ({ ...host, unread })),
+  );
+  expect(issues.map(({ message }) => english(message)).join()).toContain('Could not read the FORWARD policy');
 });

@@ -1,6 +1,6 @@
 /** Reads how the containers of a host get through its firewall. */
 
-import type { ReachableFacts } from '../../../shared/plan/facts.js';
+import type { ReachableFacts, Unread } from '../../../shared/plan/facts.js';
 import { visibleIn } from '../../../shared/reading.js';
 import { defined } from '../../../shared/values/defined.js';
 import type { InspectedHost } from '../../capabilities/contract.js';
@@ -9,6 +9,7 @@ import { followsFirewalld } from '../../host/firewall/index.js';
 import { readForwardFilter } from '../../probes/forwarding.js';
 import { namedBridges, readBlocked } from '../../probes/own-host.js';
 import { scriptRunner } from '../../probes/unprompted.js';
+import { orUnread } from './reads.js';
 
 async function resolverFacts({
   connection,
@@ -33,11 +34,12 @@ async function forwardingFacts({
   connection,
   engine,
   facts,
-}: InspectedHost): Promise<Pick<ReachableFacts, 'forwardFilter'>> {
+}: InspectedHost): Promise<Pick<ReachableFacts, 'forwardFilter' | 'unread'>> {
   if (engine === undefined || facts.docker?.nftables !== true) return {};
-  // Without root, the plan is blocked anyway.
-  const read = await attempt(readForwardFilter(scriptRunner(connection, true), await engine.networks()));
-  return defined({ forwardFilter: visibleIn(read) });
+  const unread: Unread = {};
+  const read = readForwardFilter(scriptRunner(connection, true), await engine.networks());
+  const forwardFilter = await orUnread(unread, 'forwarding', read);
+  return defined({ forwardFilter, unread: unread.forwarding && unread });
 }
 
 export async function containerAccessFacts(inspection: InspectedHost): Promise<Partial<ReachableFacts>> {
