@@ -4,7 +4,7 @@ import { canFollow, canRun, type Offers } from '../availability.js';
 import { groupBy } from '../group-by.js';
 import { suggestionsIn } from '../text/actions.js';
 import { english, type HintAction, type Message, msg, type Text } from '../text/index.js';
-import type { Mute } from '../values/mutes.js';
+import { type Mute, workerMute } from '../values/mutes.js';
 import { isAboutList } from './problems.js';
 import { unsafeActions } from './server-sets.js';
 import type { LiveProblem, LiveProblemCode } from './types.js';
@@ -124,7 +124,9 @@ function ofCrash({ host, container }: LiveProblem): Remedy[] {
   const target = { host, id: container.id, name: container.name };
   const start: Remedy[] =
     container.restarting || container.running ? [] : [{ kind: 'start-container', ...target }];
-  return [...start, { kind: 'container-log', ...target }, { kind: 'containers' }];
+  const { group, muted } = container;
+  const mute: Remedy[] = group === undefined || muted ? [] : [{ kind: 'mute', entries: [workerMute(group)] }];
+  return [...start, { kind: 'container-log', ...target }, { kind: 'containers' }, ...mute];
 }
 
 const unmuting = (problem: LiveProblem): Remedy[] => [

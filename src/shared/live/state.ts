@@ -83,7 +83,6 @@ export function* liveStateSteps(
     servers.flatMap(({ self }) => lastKnown(self)?.domain ?? []),
   );
   const verdicts = [...knownVerdicts(evidence).values()];
-  const crashedWorkers = evidence.survey.hosts.flatMap((host) => host.crashedWorkers ?? []);
   const unreadContainers = unreadContainersIn(evidence);
   const failingInstances = failingInstancesIn(evidence, verdicts);
   const liveState: LiveState = {
@@ -102,7 +101,6 @@ export function* liveStateSteps(
     services,
     ...(verdicts.length > 0 && { verdicts }),
     problems,
-    ...(crashedWorkers.length > 0 && { crashedWorkers }),
     ...(unreadContainers.length > 0 && { unreadContainers }),
     ...(failingInstances > 0 && { failingInstances }),
     ...(domain !== undefined && { domain }),

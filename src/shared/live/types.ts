@@ -357,8 +357,6 @@ export interface LiveState {
   /** Of the services that have an instance that does not pass; absent if there are none. */
   readonly verdicts?: readonly NameVerdict[];
   readonly problems: readonly LiveProblem[];
-  /** Absent if there are none. */
-  readonly crashedWorkers?: readonly CrashedWorker[];
   /** The nodes whose hosts have a registrar, and whose containers are not known now; absent if there are none. */
   readonly unreadContainers?: readonly { readonly node: string; readonly isPending: boolean }[];
   /** The number of service instances of running containers that fail an unmuted check; absent if there are none. */

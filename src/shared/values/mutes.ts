@@ -50,6 +50,9 @@ export const isOfNode = ({ state, node, service, tag }: Mute): boolean =>
 /** An exact entry names one instance or one node, and is outdated once that has recovered. */
 export const isExact = (mute: Mute): boolean => mute.instance !== undefined || isOfNode(mute);
 
+/** Returns the entry that accepts every failure of the workers with this name. */
+export const workerMute = (group: string): Mute => ({ code: 'worker-failed', service: group });
+
 export const namesNode = (mute: Mute, datacenter: string, node: string): boolean =>
   isOfNode(mute) && matches(mute.datacenter, datacenter) && matches(mute.node, node);
 

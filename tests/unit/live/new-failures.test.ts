@@ -4,10 +4,12 @@ import type { Evidence } from '../../../src/shared/live/evidence.js';
 import { HostEvents } from '../../../src/shared/live/host-events.js';
 import { Alerts, type LiveProblem } from '../../../src/shared/live/index.js';
 import type { Failure } from '../../../src/shared/live/new-failures.js';
+import { ownRemedies } from '../../../src/shared/live/remedies.js';
 import { gapsOver } from '../../../src/shared/live/rules/index.js';
 import type { FailedContainer, HostSurvey } from '../../../src/shared/live/survey.js';
 import { complete } from '../../../src/shared/reading.js';
 import { msg } from '../../../src/shared/text/index.js';
+import { muteEntry } from '../../../src/shared/topology/mute.js';
 import { failed, healthy, hostSurvey, liveStateOf, withReadings, withSurvey } from './fixture.js';
 
 const REPLICA = { service: 'web', id: 'web', node: 'node2', address: '192.0.2.2', port: 80, tags: [] };
@@ -110,4 +112,14 @@ it('keeps a warning open after a restart of the app', () => {
   told([FINE, dead(1)], before);
   expect(before.reported).toMatchObject([{ code: 'worker-failed', severity: 'warning' }]);
   expect(told([dead(1), FINE], new Alerts(before.reported))).toEqual(['-', 'ended']);
+});
+
+it('offers a valid mute for a worker, and no start while it runs', () => {
+  const entries = muted(FINE).mutes ?? [];
+  expect(entries.map((entry) => muteEntry.parse(entry))).toHaveLength(1);
+  expect(liveStateOf(UNHEALTHY).problems.flatMap(ownRemedies)).toMatchObject([
+    { kind: 'container-log' },
+    { kind: 'containers' },
+    { kind: 'mute', entries },
+  ]);
 });

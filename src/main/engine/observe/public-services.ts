@@ -3,13 +3,13 @@
 import type Docker from 'dockerode';
 import { cleanField } from '../../../shared/clean.js';
 import { OWN_LABELS } from '../../../shared/desired/own-containers.js';
-import { isMuted } from '../../../shared/doctor/muted.js';
 import type { HostSurvey, PublicService } from '../../../shared/live/survey.js';
 import { NO_MEMBERS, reachOf } from '../../../shared/probes/reach.js';
 import { complete, type Listed, partial, unavailable } from '../../../shared/reading.js';
 import { msg } from '../../../shared/text/index.js';
 import { defined } from '../../../shared/values/defined.js';
 import { CONSUL_ENTRY, portEntries } from '../../../shared/values/index.js';
+import { isMuted } from '../../../shared/values/muted.js';
 import { orNull } from '../../host/docker/errors.js';
 import { nameOf } from '../../host/docker/name.js';
 import type { HostConnection } from '../../host/types.js';

@@ -1,7 +1,6 @@
 /** Resolves a name by DNS and HTTP, and explains why other instances are missing from the answers. */
 
 import { hostsNeeded } from '../../../shared/availability.js';
-import { isMuted } from '../../../shared/doctor/muted.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import {
   checkLabelNotes,
@@ -35,6 +34,7 @@ import { msg, suggest, type Text } from '../../../shared/text/index.js';
 import type { Connection } from '../../../shared/topology/connection.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { endpoint } from '../../../shared/values/index.js';
+import { isMuted } from '../../../shared/values/muted.js';
 import { faultsOf } from '../../../shared/versions/index.js';
 import { apiEndpoint, type Self, Unreadable } from '../../consul/client.js';
 import { askDns } from '../../consul/dns.js';

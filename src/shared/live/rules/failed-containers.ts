@@ -1,8 +1,9 @@
 /** The rules on containers that have failed or cannot be registered. */
-import { isMuted } from '../../doctor/muted.js';
+
 import { msg } from '../../text/index.js';
 import { defined } from '../../values/defined.js';
-import { isNameMuted, MUTED_STATES, muteText } from '../../values/mutes.js';
+import { isMuted } from '../../values/muted.js';
+import { isNameMuted, MUTED_STATES, muteText, workerMute } from '../../values/mutes.js';
 import { failureAdvice } from '../container-advice.js';
 import type { Evidence } from '../evidence.js';
 import { instancesOfCrash } from '../names/crashes.js';
@@ -70,7 +71,7 @@ function workerProblem(worker: CrashedWorker, place: Place, { mutes }: Evidence)
   const { datacenter: _datacenter, node: _node, notStarted, message: written, ...data } = worker;
   const message = written ?? msg`container ${data.name} on ${place.host} has crashed`;
   const container = { ...data, services: [] };
-  const entry = { code: 'worker-failed', service: data.group };
+  const entry = workerMute(data.group);
   if (isMuted(mutes, { ...place, ...entry }))
     return {
       ...problem('worker-failed', place, msg`${message}, and the document mutes that`),
