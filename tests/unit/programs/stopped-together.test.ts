@@ -40,6 +40,7 @@ case $* in
   inspect*Labels*) shift 3; cd /run/apps; cat "$@" ;;
   inspect*Mounts*) cat /run/mounts ;;
   inspect*State.Pid*) kind=\${3%% *}; shift 3; for id; do describe; done ;;
+  inspect*HostnamePath*) echo ${CONTAINERS}/$last/hostname ;;
   inspect*) cat /run/is/$last ;;
   *' resolver') printf %100s >${SOCKET} ;;
   *) IFS=. read -r now _ </proc/uptime; echo "$now: $*" >>/run/actions; sed -i 's/ exited / running /' /run/is/$last ;;
@@ -96,7 +97,7 @@ async function watch({ seconds = 3, readsVariables, files = {}, stubs = {} }: St
     ...own('registrar', {}),
     '/proc/7/cgroup': '',
     '/run/room': '2560 4096 100 1000\n',
-    '/run/mounts': `${CONTAINERS}/id/hostname\n/opt/consul/config\n${DATA}\n\n`,
+    '/run/mounts': `/opt/consul/config\n${DATA}\n\n`,
     [`${DATA}/serf/local.snapshot`]: '',
     '/run/apps/other': application(0.5, {}),
     '/run/apps/web': application(0.5),
@@ -227,8 +228,9 @@ describe('after Docker failed to restart them, the watchdog', () => {
     ['starts nothing without free blocks', { files: room('2559 4096 100 1000') }, ''],
     ['starts nothing without free inodes', { files: room('9999 4096 99 1000') }, ''],
     ['needs no free inodes where there is no limit', { files: room('9999 4096 0 0') }, both(0)],
-    ['starts nothing if only the data has no room', { stubs: { stat: `case $* in *_data) echo 0 4096 0 9 ;; *) cat /run/room ;; esac` } }, ''],
-    ['starts nothing if only Docker has no room', { stubs: { stat: `case $* in */containers/id) echo 0 4096 0 9 ;; *) cat /run/room ;; esac` } }, ''],
+    ['leaves an agent whose data has no room', { stubs: { stat: `case $* in *_data) echo 0 4096 0 9 ;; *) cat /run/room ;; esac` } }, ONLY_REGISTRAR],
+    ['needs no room in other mounts', { stubs: { stat: `case $* in */config) echo 0 4096 0 9 ;; *) cat /run/room ;; esac` } }, both(0)],
+    ['starts nothing if only Docker has no room', { stubs: { stat: `case $* in */containers/*) echo 0 4096 0 9 ;; *) cat /run/room ;; esac` } }, ''],
     ['starts nothing if the free space is unknown', { stubs: { stat: 'exit 1' } }, ''],
     ['leaves an agent without an error', { files: agent({ finished: -60 }) }, ONLY_REGISTRAR],
     ['leaves an agent with the policy no', { files: agent({ ...FAILED, policy: 'no' }) }, ONLY_REGISTRAR],

@@ -23,17 +23,19 @@ is_host_up() {
   case $(systemctl is-system-running) in running | degraded | starting) ;; *) return 1 ;; esac
 }
 
-# data_problem FOLDER...: prints why an agent's data forbids its start, if it does. Every agent that has run has a directory named serf.
-data_problem() {
-  local problem='its data cannot be found' folder
-  for folder; do
+# find_data ID: sets $data to an agent's data directory, or $problem to why that forbids its start. Every agent that has run has a
+# directory named serf.
+find_data() {
+  local mounts folder
+  mounts=$(docker inspect --format '{{range .Mounts}}{{println .Source}}{{end}}' "$1") || return
+  problem='its data cannot be found'
+  while IFS= read -r folder; do
     if [ -e "$folder/raft/peers.json" ]; then
       problem='it has a raft/peers.json'
       break
     fi
-    [ ! -d "$folder/serf" ] || problem=
-  done
-  echo "$problem"
+    [ ! -d "$folder/serf" ] || data=$folder problem=''
+  done < <(printf '%s\n' "$mounts")
 }
 
 # has_room PATH...: counts what a user other than root may use. A file system without a fixed number of inodes reports a total of 0.
@@ -48,21 +50,16 @@ has_room() {
 
 # start_safely agent|registrar ID REASON: follows inspect_run. Fails if it should be called again soon.
 start_safely() {
-  local paths problem
-  local -a written
-  # Docker's own folder for the container, and the mounts to which the container writes.
-  paths=$(docker inspect --format '{{println .HostnamePath}}{{range .Mounts}}{{if .RW}}{{println .Source}}{{end}}{{end}}' "$2") || return
-  mapfile -t written < <(printf '%s\n' "$paths")
-  written[0]=${written[0]%/*}
-  if [ "$1" = agent ]; then
-    problem=$(data_problem "${written[@]}")
-    if [ -n "$problem" ]; then
-      log "The agent $name stays stopped, because $problem."
-      echo "$2 $started" >>"$kept_file"
-      return
-    fi
+  local hostname_file data='' problem=''
+  [ "$1" != agent ] || find_data "$2" || return
+  if [ -n "$problem" ]; then
+    log "The agent $name stays stopped, because $problem."
+    echo "$2 $started" >>"$kept_file"
+    return
   fi
-  has_room "${written[@]}" && is_host_up && ! has_unfinished_work || return
+  # This file is in Docker's own folder for the container.
+  hostname_file=$(docker inspect --format '{{.HostnamePath}}' "$2") || return
+  has_room "${hostname_file%/*}" ${data:+"$data"} && is_host_up && ! has_unfinished_work || return
   log "Starting the $1 $name, $3."
   # After a refusal, the next attempt can wait.
   docker start "$2" >/dev/null || :
