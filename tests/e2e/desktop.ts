@@ -114,12 +114,11 @@ export async function notifications() {
     ...server,
     click: () => control('action'),
     shown: async () => Number(await control('count', 'displayed')),
-    /** Closes all notifications, and returns the texts of all that were shown. */
-    async read(): Promise<string[]> {
+    /** Closes all notifications, and returns the texts or the titles of all that were shown. */
+    async read(part: 'body' | 'summary' = 'body'): Promise<string[]> {
       await control('close-all');
-      return [...(await control('history')).matchAll(/"body"[^}]*?"data"\s*:\s*"([^"]*)"/g)].map(
-        ([, text = '']) => text,
-      );
+      const field = new RegExp(`"${part}"[^}]*?"data"\\s*:\\s*"([^"]*)"`, 'g');
+      return [...(await control('history')).matchAll(field)].map(([, text = '']) => text);
     },
   };
 }

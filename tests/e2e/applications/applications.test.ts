@@ -6,6 +6,7 @@ import { CONSUL, rangeDocument, rootScript } from '../../integration/support/ran
 import { afterEarlierTests, more } from '../../integration/support/steps.js';
 import { withSteadyLeader } from '../../support/shortcuts.js';
 import { findings } from '../axe.js';
+import { notifications } from '../desktop.js';
 import { appOnRange } from '../fixture.js';
 import { DoctorDialog } from '../pages/doctor.js';
 
@@ -17,7 +18,11 @@ function change(text: string): string {
   return setField(setField(oneServer, ['secure'], { ...FULLY_SECURED }), ['registerContainers'], true);
 }
 
-const it = appOnRange(() => ({ change }));
+let desktop: Awaited<ReturnType<typeof notifications>>;
+const it = appOnRange(async () => {
+  desktop = await notifications();
+  return { change, env: desktop.env, args: ['--password-store=basic'], end: desktop.close };
+});
 beforeEach(afterEarlierTests);
 
 const onHost = async (script: string): Promise<string> =>
@@ -284,7 +289,7 @@ it.runIf(more.MORE)(
     await page.getByTestId('start-anyway').click();
     await startStep(page, 'answers').getByText('worker is running').waitFor();
     await page.getByTestId('close-start').click();
-    await canvas.row('node1', 'worker').getByText('Running', { exact: true }).waitFor();
+    await canvas.row('node1', 'worker').getByText('Restarted', { exact: true }).waitFor();
     await main.health.filter({ hasText: /Healthy/ }).waitFor();
     await onHost('docker rm -f worker');
   },
@@ -306,6 +311,37 @@ it('marks the card of a failed registrar within 15 seconds, and lists the events
     .toMatch(
       /registrar of docker01 is working.*registrar of docker01 stopped working.*web crashed on docker01/,
     );
+  await page.getByRole('tab', { name: 'Problems' }).click();
+  await main.show('Overview');
+});
+
+it('notifies of a worker that crashes during the watch, and records the event', async ({
+  page,
+  main,
+  file,
+}) => {
+  const watch = (on: boolean) =>
+    page.evaluate(`raftyard.invoke('cluster-list:watch', ${JSON.stringify({ path: file.path, on })})`);
+  const listed = () => page.evaluate("raftyard.invoke('cluster-list:list').then(JSON.stringify)");
+  await onHost(`${RUN} --name mailer ${CONSUL} 600`);
+  await watch(true);
+  await expect.poll(listed, { timeout: 60_000 }).toContain('"isPartlyUnread":false');
+  await kill('mailer');
+  await main.show('Topology');
+  await page.getByRole('tab', { name: 'Events' }).click();
+  await page.getByTestId('events').getByText('mailer failed on docker01').waitFor({ timeout: 60_000 });
+  // The watch in the background reads the hosts once a minute, or when the catalog changes.
+  await onHost(`${RUN} --name other -p 8085:80 -l SERVICE_NAME=other ${CONSUL} 600`);
+  await expect
+    .poll(() => desktop.read(), { timeout: 120_000, interval: 1000 })
+    .toContainEqual(expect.stringContaining('container mailer on docker01 crashed with exit code 137'));
+  expect((await desktop.read('summary')).join()).toContain(': 1 container failed · Consul is healthy');
+  await watch(false);
+  await onHost('docker rm -f mailer other');
+  await page
+    .getByTestId('events')
+    .getByText('mailer on docker01 no longer fails')
+    .waitFor({ timeout: 60_000 });
   await page.getByRole('tab', { name: 'Problems' }).click();
   await main.show('Overview');
 });

@@ -222,7 +222,9 @@ it('lists a container that Docker could not start as failed, with Docker’s err
   });
 });
 
-it('reports a worker as crashed only with proof, and leaves the status alone', async ({ onTestFinished }) => {
+it('reports a worker as crashed only with proof, and gives the status only notes', async ({
+  onTestFinished,
+}) => {
   onTestFinished(async () => void (await on('docker02', 'docker rm -f $(docker ps -aq -f label=worker)')));
   const worker = (name: string, script: string, options = ''): string =>
     `docker run -d --name ${name} -l worker --net none ${options} --entrypoint sh ${CONSUL} -c '${script}'`;
@@ -239,6 +241,9 @@ it('reports a worker as crashed only with proof, and leaves the status alone', a
       worker('obeys', 'exec sleep 600', '--init'),
       worker('resists', 'exec sleep 600'),
       worker('works', 'exec sleep 600'),
+      worker('sick', 'exec sleep 600', '--health-cmd false --health-interval 1s --health-retries 1'),
+      worker('recovers', 'test -e /ran && exec sleep 600; touch /ran; exit 1', '--restart always'),
+      `${worker('shell', 'exit 127').replace('run -d', 'run -i')} </dev/null || true`,
       'docker stop -t 1 obeys resists',
     ].join('\n'),
   );
@@ -251,6 +256,9 @@ it('reports a worker as crashed only with proof, and leaves the status alone', a
     obeys: 'Stopped (code 143)',
     resists: 'Stopped (code 137)',
     works: 'Running',
+    sick: 'Unhealthy',
+    recovers: 'Restarted',
+    shell: 'Stopped (code 127)',
   };
   const listed = async () =>
     (await listContainers(cluster, topology, { signal, node: 'node2' })).hosts.flatMap(
@@ -267,7 +275,13 @@ it('reports a worker as crashed only with proof, and leaves the status alone', a
   expect(fails).toMatchObject({ composeService: 'mail', exitCode: 3, digests: expect.any(Array) });
   const { problems, warnings, notes } = await statusOf(topology, secrets);
   expect(problems).toEqual([]);
-  expect([...warnings, ...notes].filter(({ container }) => container !== undefined)).toEqual([]);
+  expect(warnings.filter(({ container }) => container !== undefined)).toEqual([]);
+  expect(notes.flatMap(({ container }) => container?.name ?? []).sort()).toEqual([
+    'fails',
+    'loops',
+    'recovers',
+    'sick',
+  ]);
 
   const target = { host: 'docker02', id: fails?.id ?? '', name: 'fails' };
   const start = (confirmed: string[]) =>
