@@ -1,5 +1,7 @@
 /** The watch's decisions: what to query next, which server to read, and when to give up. */
 
+import { PassThrough } from 'node:stream';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import type { Indexed, Wait } from '../../../src/main/consul/client.js';
 import { openCluster } from '../../../src/main/engine/access/index.js';
@@ -7,6 +9,7 @@ import { containerOf, containerReader, containerState } from '../../../src/main/
 import { HostLink } from '../../../src/main/engine/observe/link.js';
 import { Observer } from '../../../src/main/engine/observe/observer.js';
 import { follow, nextIndex } from '../../../src/main/features/watch/blocking.js';
+import { ContainerEvents } from '../../../src/main/features/watch/container-events.js';
 import { chooseReader, DatacenterWatch, leaderPollMs } from '../../../src/main/features/watch/datacenter.js';
 import { backoffMs, jitter, Poller } from '../../../src/main/features/watch/poller.js';
 import { Pulses } from '../../../src/main/features/watch/pulses.js';
@@ -189,6 +192,24 @@ describe('an idle cluster', () => {
 
     isChanging = true;
     expect(await pauseAt(180_000, next)).toBe(150);
+  });
+
+  it('has a quiet host only while its events are followed, and none has come for a while', async () => {
+    const [stream, onStir, end] = [new PassThrough(), vi.fn(), new AbortController()];
+    const events = new ContainerEvents({ use: async () => stream as never }, onStir);
+    setClock(0);
+    const running = events.run(end.signal);
+    await nextTurn();
+    const isQuietAt = (ms: number) => setClock(ms) && events.isQuiet;
+    expect([isQuietAt(1000), isQuietAt(30_000)]).toEqual([false, true]);
+    stream.write('{"Action":"die"}');
+    await expect.poll(() => onStir.mock.calls.length).toBe(1);
+    expect([isQuietAt(31_000), isQuietAt(60_000)]).toEqual([false, true]);
+    stream.end();
+    await expect.poll(() => onStir.mock.calls.length).toBe(2);
+    expect(isQuietAt(120_000)).toBe(false);
+    end.abort();
+    await running;
   });
 
   it('has its containers read again only after a change, and at most every ten seconds', async () => {

@@ -11,7 +11,7 @@ import type { HostConnection } from '../../host/types.js';
 const TIMEOUT_MS = 1000;
 
 /** Each query opens an SSH channel. A resolver that has ended still shows in the next list of containers. */
-const ANSWER_HOLDS_MS = 10_000;
+const ANSWER_HOLDS_MS = 8000;
 
 /** When each connection's resolver last answered. */
 const answeredAt = new WeakMap<HostConnection, number>();

@@ -7,10 +7,11 @@ import type { NameMemory } from '../../../shared/live/names/memory.js';
 import { visibleIn } from '../../../shared/reading.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { type AccessContext, type ClusterAccess, openCluster } from '../../engine/access/index.js';
-import { containerReaders } from '../../engine/observe/containers.js';
+import { containerReaders, isInDocker } from '../../engine/observe/containers.js';
 import { selectReader } from '../../engine/observe/datacenter.js';
 import { discover } from '../../engine/observe/discover.js';
 import { Observer } from '../../engine/observe/observer.js';
+import { ContainerEvents } from './container-events.js';
 import { DatacenterWatch } from './datacenter.js';
 import { forwardedPoller, linkPoller } from './federation.js';
 import { metricsPoller } from './metrics.js';
@@ -22,7 +23,7 @@ import { surveyPoller } from './survey.js';
 
 export type { ClusterWatch, WatchHandlers } from './publisher.js';
 
-const POLL_MS = { container: 2000, address: 10_000, failed: 3000 };
+const POLL_MS = { container: 2000, quietHost: 10_000, address: 10_000, failed: 3000 };
 
 export interface WatchOptions {
   /** Further clients whose metrics are read; it may grow during the watch. */
@@ -121,6 +122,13 @@ class Watch implements ClusterWatch {
           ),
       );
     const pulses = new Pulses(observer, this.handlers.onContainers);
+    const streams = new Map(
+      observer.access.routes.flatMap(({ node, via }) => {
+        const link = observer.links.get(via.name);
+        if (node === null || link === undefined || !isInDocker(via)) return [];
+        return [[node.name, new ContainerEvents(link, () => containers.get(node.name)?.kick())] as const];
+      }),
+    );
     const containers: ReadonlyMap<string, Poller> = new Map(
       [...containerReaders(observer, pulses.list)].map(([node, read]) => {
         let known: string | undefined;
@@ -129,7 +137,9 @@ class Watch implements ClusterWatch {
           // Poll its agent without waiting for the backoff.
           if (state !== known) for (const datacenter of datacenters) datacenter.kick(node);
           known = state;
-          return state === undefined ? POLL_MS.failed : POLL_MS.container;
+          if (state === undefined) return POLL_MS.failed;
+          const isQuiet = streams.get(node)?.isQuiet === true && !expectsEvents();
+          return isQuiet ? POLL_MS.quietHost : POLL_MS.container;
         };
         return [node, new Poller(poll, BACKOFF)];
       }),
@@ -139,6 +149,7 @@ class Watch implements ClusterWatch {
       address,
       ...datacenters,
       ...containers.values(),
+      ...streams.values(),
       linkPoller(observer),
       forwardedPoller(observer),
       pulses,

@@ -8,7 +8,7 @@ const QUICK = { leaderMs: 150, detailsMs: 200, statsMs: 2000 };
 /** An address is the only way to its cluster, and others may share it. */
 const QUICK_AT_ADDRESS = { leaderMs: 1000, detailsMs: 1000, statsMs: 10_000 };
 /** A new leader still shows within two seconds. Members and Raft configuration rarely change without an event, which ends the calm. */
-export const CALM = { leaderMs: 1500, detailsMs: 10_000, statsMs: 10_000 };
+export const CALM = { leaderMs: 1500, detailsMs: 30_000, statsMs: 10_000 };
 
 /** Returns the pauses between the polls of a source. */
 export function pausesOf({ role }: Pick<Source, 'role'>, isQuick: boolean): typeof CALM {

@@ -19,6 +19,8 @@ const METRICS_MS = 10_000;
 
 /** How often the time of an unchanged live state is renewed. */
 const QUIET_MS = 10_000;
+/** A younger live state is left alone, because the Raft statistics usually renew it. Each one makes the window render. */
+const OLDEST_MS = 15_000;
 
 export interface ClusterWatch {
   /** Stops all requests until `resume`; the SSH connections stay open. */
@@ -120,7 +122,7 @@ export class StatePublisher {
     if (latest?.staleSince !== null || this.#timer || this.#building || this.#waitUntil !== null) return;
     const views = this.seen().datacenters.flatMap(({ servers }) => servers.filter(answers));
     const answeredAt = Math.max(...views.map((view) => view.answeredAt ?? 0));
-    if (answeredAt - Date.parse(latest.asOf) < QUIET_MS / 2) return;
+    if (answeredAt - Date.parse(latest.asOf) < OLDEST_MS) return;
     this.#latest = { ...latest, asOf: new Date(answeredAt).toISOString() };
     this.handlers.onState(this.#latest);
   }

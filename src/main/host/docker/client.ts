@@ -30,6 +30,11 @@ export interface DockerTransports {
   readonly canRoot: () => Promise<boolean>;
 }
 
+const overSocket = new WeakSet<Docker>();
+
+/** Returns whether a client reaches the engine's socket through forwarding, which takes none of sshd's sessions. */
+export const isOverSocket = (docker: Docker): boolean => overSocket.has(docker);
+
 /** Guards each request. */
 class DockerAgent extends PooledAgent {
   constructor(
@@ -176,7 +181,10 @@ export async function openDocker(transports: DockerTransports, pingMs = PING_MS)
   const socket = new DockerAgent(openSocket, transports.host, true);
   socket.prepare(FIRST_REQUESTS);
   const direct = await through(socket);
-  if (direct !== null) return direct;
+  if (direct !== null) {
+    overSocket.add(direct);
+    return direct;
+  }
   const program = await dockerProgram(transports.script);
   if (program !== null) {
     // An idle stream would take one of sshd's few sessions.
