@@ -23,8 +23,8 @@ const IMPORTED = 'imported.json';
 /** Of the other releases, the updates are known exactly. This one may need any of them, or none. */
 const ANY_UPDATES = 'b22984ab';
 
-/** Of the programs that a plan compares by recorded facts, only the watchdog has changed since this release. */
-const LATEST = '0db2500a5';
+/** Of the programs that a plan compares by recorded facts, only the guard and the watchdog have changed since these releases. */
+const LATEST = ['0db2500a5', 'a24b058ad'];
 
 /** Returns the kinds of the steps that update each host. */
 const updatesOf = (version: string, topology: Topology, host: string): string[] => [
@@ -75,7 +75,8 @@ describe.each(VERSIONS)('a cluster deployed by %s', (version) => {
       const { topology } = cluster;
       const changes = plan.steps.filter(changesHost);
       expect(changes.filter((step) => !updatesProgram(topology, step))).toEqual([]);
-      if (version === LATEST) expect(changeCount(plan)).toBe(topology.hosts.length);
+      // The guard has a step for its script, and one for its rules.
+      if (LATEST.includes(version)) expect(changeCount(plan)).toBe(3 * topology.hosts.length);
       const { title, more } = requestOf({ topology, facts: cluster.facts, plan }, 'apply');
       if (changes.some(({ action }) => action.kind === 'api-guard'))
         expect([title, ...more].map(english).join()).toMatch(/Set the private ports|Block API access/);
@@ -83,8 +84,10 @@ describe.each(VERSIONS)('a cluster deployed by %s', (version) => {
         const kinds = changes.flatMap(({ host, action }) =>
           host === name && action.kind !== 'file' ? action.kind : [],
         );
-        const updates = version === LATEST ? ['resolver-watchdog'] : updatesOf(version, topology, name);
-        if (version === ANY_UPDATES || version === 'a24b058ad')
+        const updates = LATEST.includes(version)
+          ? ['api-guard', 'resolver-watchdog']
+          : updatesOf(version, topology, name);
+        if (version === ANY_UPDATES)
           expect([...updates, 'registrar-run']).toEqual(expect.arrayContaining(kinds));
         else expect(kinds).toEqual(updates);
       }
