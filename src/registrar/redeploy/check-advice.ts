@@ -6,7 +6,8 @@ import type { HttpCheck } from './check-request.js';
 export const ADVICE: Readonly<Record<CheckRemedy, string>> = {
   'set-host':
     "Set the label SERVICE_CHECK_HTTP_HOST to the site's public host name, so that the check looks like a visitor's request.",
-  'change-path': 'Check a path that answers 200 without a redirect, such as /health.',
+  'change-path':
+    'Check a path that answers 200 without a redirect. If the application redirects to HTTPS, make it trust the header X-Forwarded-Proto.',
 };
 
 export const httpCheckOf = ({ Checks }: ServiceDefinition): HttpCheck | undefined =>

@@ -11,7 +11,7 @@ interface FailingCheck {
 
 const REMEDIES: Readonly<Record<CheckRemedy, Message>> = {
   'set-host': msg`If the application demands its public host name or HTTPS, give its container the label SERVICE_CHECK_HTTP_HOST with that name, such as shop.example.`,
-  'change-path': msg`The application redirects its check. Give the check a path that answers 200.`,
+  'change-path': msg`The application redirects its check. If that leads to HTTPS, make it trust the header X-Forwarded-Proto. Otherwise, give the check a path that answers 200.`,
 };
 
 /** Returns what to change in a container's labels; undefined if the check is not the registrar's, or its output calls for nothing. */
