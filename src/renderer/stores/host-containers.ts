@@ -17,6 +17,8 @@ import { isInView, useTabs } from './tabs.js';
 
 /** The watch reports changes of containers. This poll finds what it cannot see, such as a changed firewall rule. */
 const POLL_MS = 60_000;
+/** Nothing reports that a read which has failed would now succeed. */
+const RETRY_MS = 10_000;
 /** A read inspects every container of a host, so unchanged hosts are read less often if there are many. */
 const POLL_PER_HOST_MS = 250;
 /** While the user pans, hosts come into view one after another. */
@@ -40,7 +42,7 @@ useDocument.subscribe(({ key }, before) => key !== before.key && forgetLastRead(
 /** The number of components that want each host. */
 const users = new Map<string, number>();
 /** `sweep` makes all hosts due. */
-const isScheduled = { read: false, sweep: false };
+const isScheduled = { read: false, sweep: false, retry: false };
 let reading: 'no' | 'yes' | 'outdated' = 'no';
 let endedAt = Number.NEGATIVE_INFINITY;
 /** The facts of each host when its last read began. A host is read if they have changed, or are absent. */
@@ -138,6 +140,19 @@ async function poll(): Promise<void> {
   if (isOutdated) readSoon();
   if (!isScheduled.sweep) setTimeout(readAll, Math.max(POLL_MS, nodes.size * POLL_PER_HOST_MS));
   isScheduled.sweep = true;
+  if (isScheduled.retry || incompleteHosts().length === 0) return;
+  isScheduled.retry = true;
+  setTimeout(readIncomplete, RETRY_MS);
+}
+
+const incompleteHosts = (): string[] =>
+  [...useListings.getState().listings].flatMap(([host, listing]) =>
+    listing === 'failed' || listing.problem !== undefined ? host : [],
+  );
+
+function readIncomplete(): void {
+  isScheduled.retry = false;
+  for (const host of incompleteHosts()) refreshHostContainers(host);
 }
 
 function readIn(ms: number): void {

@@ -1,5 +1,5 @@
 /** Polls one server for data that cannot block: its leader often, members and Raft configuration only if selected. */
-import { answers, lastKnown, PENDING } from '../../../shared/live/evidence.js';
+import { answers, failureOf, lastKnown, PENDING } from '../../../shared/live/evidence.js';
 import type { Reading } from '../../../shared/reading.js';
 import type { Observer, Source } from '../../engine/observe/observer.js';
 import { askLeader, noteLeader, noteSelf, readMembership } from '../../engine/observe/servers.js';
@@ -79,10 +79,11 @@ export class ServerWatch {
       observer.setView(source, { members: PENDING, raft: PENDING });
       return IDLE_MS;
     }
-    const { state } = await readMembership(observer, source, signal);
+    const reading = await readMembership(observer, source, signal);
     const count = lastKnown(observer.view(source).members)?.length ?? 0;
-    const { detailsMs } = pausesOf(source, this.pace.isQuick);
-    return Math.max(detailsMs + count * MS_PER_MEMBER, state === 'complete' ? 0 : 1000);
+    const hasFailed = failureOf(reading)?.cause === 'failed';
+    const { detailsMs } = pausesOf(source, this.pace.isQuick || hasFailed);
+    return Math.max(detailsMs + count * MS_PER_MEMBER, reading.state === 'complete' ? 0 : 1000);
   }
 
   async #askStats(signal: AbortSignal): Promise<number> {

@@ -75,13 +75,16 @@ it('reads all wanted hosts in one poll, and keeps a listing that has not changed
   expect([listing('docker01') === first, listing('docker02')]).toEqual([true, undefined]);
 });
 
-it('shows no old answer after a failed read', async () => {
+it('shows no old answer after a failed read, and soon tries again', async () => {
   want('docker01');
   await pass(2);
   expect(listing('docker01')).toMatchObject({ host: 'docker01' });
   fails = true;
   await pass(60);
   expect(listing('docker01')).toBe('failed');
+  fails = false;
+  await pass(15);
+  expect(listing('docker01')).toMatchObject({ host: 'docker01' });
 });
 
 it('reads a quiet host once a minute, and a host whose containers have changed at once', async () => {
