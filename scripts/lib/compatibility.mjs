@@ -174,5 +174,8 @@ export function compatibilityPage(all) {
     ...results(columns.filter((column) => suiteOf(column) !== DEFAULT_SUITE)),
     ...Object.entries(SUITES).map(([name, about]) => `- \`${name}\` is ${about}.`),
     '',
+    'Outside the stories, Docker 29.7.2 ran a deployment, private ports and releases with both firewall backends. An emulated virtual machine with Debian 13,',
+    'ufw, AppArmor and its own kernel ran a single server through a power cut, a full root disk and exhausted memory.',
+    '',
   ].join('\n');
 }
