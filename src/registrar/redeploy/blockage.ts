@@ -32,7 +32,8 @@ export class Blockage {
     this.turn = turn;
     if (turn === undefined) return;
     const { stage, stageSeconds, programPid } = turn.report;
-    const isLong = stageSeconds >= LONG_STAGE_SECONDS;
+    // A withdrawal ends by itself, after the time that its user has chosen.
+    const isLong = stageSeconds >= LONG_STAGE_SECONDS && stage !== 'withdrawal';
     if (isLong) this.sayOnce(`${turn.node} ${programPid} ${stage}`, ...linesAbout(turn));
   }
 

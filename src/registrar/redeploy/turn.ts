@@ -75,6 +75,7 @@ class Wait {
   readonly #staysAlone = forAtLeast(RETURN_MS);
   #ticket: number;
   #movedAt = performance.now();
+  #servedAt = Number.NEGATIVE_INFINITY;
 
   constructor(
     private readonly run: Run,
@@ -93,7 +94,8 @@ class Wait {
 
     const serving = surveys.filter((survey) => servingIn(survey).length > 0);
     const mayEnterDns = this.#mayEnterDns(reading);
-    const hasNothingToProtect = serving.length === 0 && !mayEnterDns;
+    const hasFormerClients = this.#hasFormerClients(serving);
+    const hasNothingToProtect = serving.length === 0 && !mayEnterDns && !hasFormerClients;
     if (hasNothingToProtect) return { reading, protect: [], last: [] };
 
     const place = this.#placeIn(reading);
@@ -110,7 +112,7 @@ class Wait {
     const isRepairOverdue = this.#staysUnrepaired(isUnattended);
     const isWorthTelling = this.#staysAlone(isUnattended);
     const isFirst = place.ahead.length === 0;
-    if (!isFirst || mayEnterDns) return undefined;
+    if (!isFirst || mayEnterDns || hasFormerClients) return undefined;
     if (!needsRepair) return { reading, protect: serving.filter((survey) => !last.includes(survey)), last };
 
     const advice = lastInstanceAdvice(last, this.run.host.sightings, this.otherNodes);
@@ -123,6 +125,13 @@ class Wait {
       );
     if (place.nextTicket !== undefined) this.#letPass(place.nextTicket, reading);
     return undefined;
+  }
+
+  /** An instance that leaves DNS during the run may only be busy, and its clients need the same wait as after a withdrawal. */
+  #hasFormerClients(serving: readonly Survey[]): boolean {
+    const now = performance.now();
+    if (serving.length > 0) this.#servedAt = now;
+    return serving.length === 0 && now - this.#servedAt < this.run.request.waitMs;
   }
 
   #mayEnterDns({ surveys }: Reading): boolean {

@@ -194,6 +194,28 @@ describe('a hung command', () => {
   });
 });
 
+describe('a host in the queue', () => {
+  it('gives the clients their time if its own check fails meanwhile', async () => {
+    const withdrawing = second.redeploy('--wait=20 web');
+    await pass(1);
+    const waiting = first.redeploy('--wait=20 web', () => first.ship('web', 'web:2'));
+    await pass(5);
+    first.ship('web', 'broken:1');
+    await pass(15);
+    expect([withdrawing.code, waiting.hasRun]).toEqual([1, false]);
+    await pass(10);
+    expect(waiting.code).toBe(0);
+  });
+
+  it('is not told to end a long withdrawal', async () => {
+    second.redeploy('--wait=60 web');
+    await pass(1);
+    const waiting = first.redeploy('web');
+    await pass(55);
+    expect(waiting.text).toBe('say Waiting for the redeploy on n2.\n');
+  });
+});
+
 describe('a withdrawn instance', () => {
   it.each(['web', '--last web'])('answers while the others fail during the command of "%s"', async (args) => {
     const call = first.redeploy(`--wait=0 ${args}`, hang);
