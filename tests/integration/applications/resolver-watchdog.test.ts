@@ -102,7 +102,8 @@ describe('the resolver’s watchdog', () => {
 
   more.it('starts a registrar that Docker failed to restart, once its disk has room', async () => {
     const id = await onHost('docker ps -q --no-trunc -f label=raftyard.registrar');
-    const folder = `/var/lib/docker/containers/${id}`;
+    // Docker would unmount the folder of a single container when that exits.
+    const folder = '/var/lib/docker/containers';
     const state = () => onHost(`docker inspect -f '{{.State.Status}} {{.State.Error}}' ${id}`);
     await onHost(
       `cp -a ${folder} /root/saved; mount -t tmpfs -o size=20m small ${folder}; cp -a /root/saved/. ${folder}`,
