@@ -14,7 +14,9 @@ import { atMost, median, row, within } from './report.mjs';
 const PORTS = { web: 8080, api: 9000, search: 7700, blog: 2368 };
 const WORKERS = ['worker', 'mailer', 'indexer', 'exporter'];
 const PER_HOST = Object.keys(PORTS).length + WORKERS.length;
-/** The app polls quickly at first, and reads a container again when it has run for a minute. */
+/** The app reads a container again when it has run for a minute. */
+const NEW_CONTAINER_MS = 60_000;
+/** The app polls quickly at first. */
 const SETTLE_MS = 40_000;
 /** The longest interval of the window's polls. */
 const IDLE_MS = 60_000;
@@ -113,6 +115,7 @@ export async function idleWindowPart(hosts, image, rounds, against) {
   await cluster.apply();
   const commands = [...Object.keys(PORTS), ...WORKERS].map((name) => composeRun(name, hosts.range.images[0]));
   await Promise.all(hosts.list.map((host) => hosts.ssh(host, commands.join(' && '))));
+  await sleep(NEW_CONTAINER_MS);
   const [own, other] = await idleCosts(
     hosts,
     cluster,
