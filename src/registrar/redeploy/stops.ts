@@ -7,7 +7,7 @@ import type { Instance } from './instances.js';
 const BY_SIGNAL = 128;
 
 const REMEDY =
-  'A server should handle SIGTERM, finish its running requests, and not run under "npm start". See docs/guide/en/containers.md#stop-without-cutting-requests in the manual.';
+  'A server should handle SIGTERM, finish its running requests within Docker\'s stop timeout, and not run under "npm start". See docs/guide/en/containers.md#stop-without-cutting-requests in the manual.';
 
 interface Stop {
   readonly name: string;
