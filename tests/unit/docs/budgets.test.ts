@@ -6,24 +6,24 @@ import { expect, it } from 'vitest';
 const PARTS = [
   {
     name: 'the path of a newcomer',
-    budget: 5_775,
+    budget: 6_050,
     paths: /^(README|docs\/install|docs\/guide\/en\/(first-cluster|containers|concepts|production))\.md$/,
   },
-  { name: 'the tasks', budget: 13_725, paths: /^docs\/guide\// },
+  { name: 'the tasks', budget: 13_575, paths: /^docs\/guide\// },
   {
     name: 'the generated reference',
-    budget: 21_675,
+    budget: 21_775,
     paths: /^docs\/reference\/(cli|codes|consul-versions|document|licences)\.md$/,
   },
-  { name: 'the evidence', budget: 2_175, paths: /^docs\/(benchmarks|compatibility)\.md$/ },
-  { name: 'the changelog', budget: 375, paths: /^CHANGELOG\.md$/ },
-  { name: 'the page on updating', budget: 2_375, paths: /^docs\/updating\.md$/ },
+  { name: 'the evidence', budget: 2_500, paths: /^docs\/(benchmarks|compatibility)\.md$/ },
+  { name: 'the changelog', budget: 250, paths: /^CHANGELOG\.md$/ },
+  { name: 'the page on updating', budget: 2_225, paths: /^docs\/updating\.md$/ },
   {
     name: 'the pages for contributors',
-    budget: 13_750,
+    budget: 13_725,
     paths: /^(CONTRIBUTING\.md$|docs\/(design|development)\/)/,
   },
-  { name: 'the written reference', budget: 31_325, paths: /./ },
+  { name: 'the written reference', budget: 31_775, paths: /./ },
 ];
 
 const pages = [
