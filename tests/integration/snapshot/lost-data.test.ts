@@ -185,7 +185,7 @@ function clusterOf(shape: (all: Topology) => Topology, { hasDefaults = true, nee
     expect(refused.text + stdout).not.toContain('acl-reset');
     expect(refused.text).not.toMatch(/no leader|latest secrets/);
     const [start = '', restore = ''] = advised;
-    expect(await follow(start)).toContain(restore);
+    expect(await follow(start)).toContain(restore.replace('FILE', computer.file));
     await whileEmpty?.();
     await expectReminder(restore);
     await follow(restore);
