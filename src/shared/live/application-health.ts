@@ -51,7 +51,9 @@ export function failingInstancesIn(evidence: Evidence, verdicts: readonly NameVe
 export const servicesDownIn = (problems: readonly LiveProblem[]): number =>
   new Set(problems.filter(({ code }) => code === 'name-down').map(serviceKey)).size;
 
-export function applicationHealthOf(liveState: LiveState): ApplicationHealth {
+export function applicationHealthOf(
+  liveState: Pick<LiveState, 'problems' | 'failingInstances' | 'unreadContainers'>,
+): ApplicationHealth {
   const { problems, failingInstances = 0, unreadContainers = [] } = liveState;
   const failed = problems.flatMap(({ host, container }) =>
     container === undefined || container.muted || container.running === 'restarted'

@@ -1,5 +1,7 @@
 /** The state of a container, where the live state and the list of its host's containers may differ in age. */
 import { describe, expect, it } from 'vitest';
+import { styleIn } from '../../../src/main/cli/print/style.js';
+import { statusLines } from '../../../src/main/features/status/cli/print.js';
 import type { ListedContainer } from '../../../src/shared/capabilities/registrar/live/containers.js';
 import { knownCrashesAt } from '../../../src/shared/capabilities/registrar/live/crashes.js';
 import { stateText } from '../../../src/shared/capabilities/registrar/live/state-text.js';
@@ -137,6 +139,12 @@ describe('the newer reading wins', () => {
 it('knows a crashed worker without a listing, and gives the status only a note', () => {
   expect([shown(WORKER_CRASHED), crashCount(WORKER_CRASHED, [])]).toEqual([['shop-mailer Crashed'], 1]);
   expect(statusOf(WORKER_CRASHED)).toMatchObject({ ...statusOf(QUIET), notes: [{ code: 'worker-failed' }] });
+});
+
+it('names a crashed worker in the title of the status', () => {
+  const titleOf = (state: LiveState) => statusLines(statusOf(state), styleIn('en', false))[0];
+  expect(titleOf(QUIET)).toMatch(/: healthy$/);
+  expect(titleOf(WORKER_CRASHED)).toMatch(/: 1 container failed · Consul is healthy$/);
 });
 
 const WORKER = { ...PLACE, ...CRASH, group: 'shop-mailer' };

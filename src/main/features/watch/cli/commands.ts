@@ -47,7 +47,7 @@ const linesOf = (
   qualified: Message | undefined,
   style: Style,
 ): string[] => [
-  `${style.say(cluster)}: ${healthy && qualified ? style('yellow', qualified) : healthText(healthy, unknown === true, style)}`,
+  `${style.say(cluster)}: ${healthText(healthy, unknown === true, style, qualified)}`,
   ...foldedByName([...began, ...notes]).flatMap((one) => [
     `  ${style(one.severity === 'error' ? 'red' : 'yellow', TITLES[one.severity])} ${style.say(one.message)}`,
     ...adviceLines(one, style),
