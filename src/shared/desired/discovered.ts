@@ -6,6 +6,9 @@ import type { Host } from '../topology/types.js';
 /** Name of Docker's default bridge, unless it is configured otherwise. */
 export const DEFAULT_BRIDGE = 'docker0';
 
+/** Its address, unless that is taken or configured otherwise. */
+export const DEFAULT_BRIDGE_ADDRESS = '172.17.0.1';
+
 /** Data for an agent's configuration that only preflight can find on its host. */
 export interface DiscoveredSettings {
   /** Interface of the engine's default bridge. */

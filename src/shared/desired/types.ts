@@ -259,7 +259,7 @@ export interface PrivateRules extends Pick<DesiredPrivatePorts, 'consul' | 'port
   readonly bridges: readonly string[];
   /** On a host that masquerades: the addresses of the other members that are not admitted, but lead to their private ports too. */
   readonly alsoAt?: readonly string[];
-  /** The address at which containers query Consul's names on port 53, and the interfaces on which other machines could do so too. */
+  /** The address at which containers query Consul's names on port 53, and the interfaces beside Ethernet on which other machines could do so too. */
   readonly dns?: { readonly address: string; readonly interfaces: readonly string[] };
 }
 

@@ -163,7 +163,7 @@ describe('in a plan', () => {
 
   it('close the resolver to the interfaces that lead to other machines, also to one that is down now', () => {
     const dns = { containers: true, hosts: false, resolver: true as const, upstream: [], search: [] };
-    const addresses = ['lo', 'eth0', 'eth1', 'docker0', 'br-0123456789ab', 'shop0', 'podman0'].map(
+    const addresses = ['lo', 'eth0', 'ens3', 'bond0', 'docker0', 'br-0123456789ab', 'shop0', 'podman0'].map(
       (name, index) => ({ interface: name, address: `10.${index}.0.1`, private: true }),
     );
     const installed = { ...RULES, api: false, dns: { address: '172.18.0.1', interfaces: ['tun0'] } };
@@ -180,7 +180,7 @@ describe('in a plan', () => {
     };
     expect(rulesFor({ ...closed, dns })?.dns).toEqual({
       address: '172.17.0.1',
-      interfaces: ['eth0', 'eth1', 'tun0'],
+      interfaces: ['bond0', 'tun0'],
     });
     expect(rulesFor(closed)?.dns).toBeUndefined();
     expect(rulesFor({ ...closed, dns, privatePorts: ['6379'] })?.dns).toBeUndefined();
@@ -572,6 +572,14 @@ describe('in a plan', () => {
     const guards = stepsOfKind(planOn(applied()), 'api-guard').filter(({ host }) => host === 'docker03');
     expect(guards.map(({ action }) => action)).toMatchObject([{ on: false }]);
   });
+});
+
+it('close the resolver in an export too', () => {
+  const dns = { containers: true, hosts: false, resolver: true as const, upstream: [], search: [] };
+  const scriptOf = (topology: Topology) =>
+    exportTopology(topology, 'scripts').find(({ path }) => /docker01\/.*guard\.sh$/.test(path))?.content;
+  expect(scriptOf({ ...closed, dns })).toMatch(/^dns_address='?172.17.0.1/m);
+  expect(scriptOf(closed)).toMatch(/^dns_address=''/m);
 });
 
 it.each(['scripts', 'compose', 'config', 'ansible'] as const)('are in the export %s', (format) => {

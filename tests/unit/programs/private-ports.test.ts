@@ -24,7 +24,7 @@ const OPENINGS = [
   { port: '6000-6099', from: ['10.8.0.0/24'] },
 ];
 
-const DNS = { address: '172.17.0.1', interfaces: ['eth0', 'wg0'] };
+const DNS = { address: '172.17.0.1', interfaces: ['wg0'] };
 
 /** Keeps the rules of the private ports' table in a file. */
 const NFT = `case $* in
@@ -119,8 +119,8 @@ describe.each(POSIX_SHELLS)('under %s, the private ports', (shell) => {
   });
 
   it.each<[string, Stubs, string, RegExp]>([
-    ['nft', {}, 'nft', /^(...) dport 53 ip daddr 172.17.0.1 iifname "(\w+)" jump sources /],
-    ['iptables', NO_NFT, 'v4', / -p (...) -d 172.17.0.1 -i (\w+) --dport 53 .* -j \w+_s$/],
+    ['nft', {}, 'nft', /^(...) dport 53 ip daddr 172.17.0.1 iifname "(\w+)\*?" jump sources /],
+    ['iptables', NO_NFT, 'v4', / -p (...) -d 172.17.0.1 -i (\w+)\+? --dport 53 .* -j \w+_s$/],
   ])('close the bridge’s DNS to the outer interfaces only, with %s', async (_, stubs, file, rule) => {
     const { install, run, lines } = hostWith(shell, stubs);
     const closed = async (rules: PrivateRules) => {
@@ -129,7 +129,11 @@ describe.each(POSIX_SHELLS)('under %s, the private ports', (shell) => {
       const found = lines(file, 'v6').filter((line) => line.includes('dport 53 '));
       return found.map((line) => rule.exec(line)?.slice(1).join(' '));
     };
-    expect(await closed({ ...RULES, dns: DNS })).toEqual(['tcp eth0', 'udp eth0', 'tcp wg0', 'udp wg0']);
+    expect(await closed({ ...RULES, dns: DNS })).toEqual(
+      ['tcp', 'udp'].flatMap((protocol) =>
+        'eth eno enp ens enx enP enX wg0'.split(' ').map((name) => `${protocol} ${name}`),
+      ),
+    );
     expect(await closed({ ...RULES, dns: DNS, consul: [] })).toEqual([]);
   });
 

@@ -6,9 +6,10 @@
 ##   also_at                    further addresses of the other members, which are not admitted
 ##   named_bridges              Docker's bridges that have a name of their own
 ##   dns_address                the address of Docker's bridge, if containers query Consul's names there
-##   outer_interfaces           the interfaces that lead to other machines
+##   ethernet_prefixes          how the names of Ethernet interfaces begin
+##   outer_interfaces           the further interfaces that lead to other machines
 : "${private:?}" "${consul_ports?}" "${user_ports?}" "${admitted?}" "${openings?}" "${also_at?}" "${named_bridges?}"
-: "${dns_address?}" "${outer_interfaces?}" "${dhcpv6_port:?}"
+: "${dns_address?}" "${ethernet_prefixes:?}" "${outer_interfaces?}" "${dhcpv6_port:?}"
 
 ## A packet passes these chains:
 ##
@@ -19,14 +20,15 @@
 
 nft_family() { case $1 in *:*) family=ip6 ;; *) family=ip ;; esac; }
 
-## dns_rules FORMAT: prints the rules that keep a neighbor with a route to the bridge's address from Consul's names. The format of printf
-## gets the protocol, the address and the interface. They name the outer interfaces, not the bridges: containers resolve all names there,
-## also those on a bridge that these rules do not know yet.
+## dns_rules WILDCARD FORMAT: prints the rules that keep a neighbor with a route to the bridge's address from Consul's names. The format of
+## printf gets the protocol, the address and the interface. They name the outer interfaces, not the bridges: containers resolve all names
+## there, also those on a bridge that these rules do not know yet.
 # shellcheck disable=SC2059
 dns_rules() {
   [ -n "$consul_ports" ] && [ -n "$dns_address" ] || return 0
-  for name in $outer_interfaces; do
-    for protocol in tcp udp; do printf -- "$1\n" "$protocol" "$dns_address" "$name"; done
+  for protocol in tcp udp; do
+    for prefix in $ethernet_prefixes; do printf -- "$2\n" "$protocol" "$dns_address" "$prefix$1"; done
+    for name in $outer_interfaces; do printf -- "$2\n" "$protocol" "$dns_address" "$name"; done
   done
 }
 
@@ -38,7 +40,7 @@ private_nft_rules() {
   echo 'prerouting fib daddr type != { local, broadcast, multicast, anycast } accept'
   ## A DHCPv6 request goes to a multicast address, so its reply counts as a new connection.
   echo "prerouting ip6 daddr fe80::/10 udp dport $dhcpv6_port accept"
-  dns_rules 'prerouting %s dport 53 ip daddr %s iifname "%s" jump sources'
+  dns_rules '*' 'prerouting %s dport 53 ip daddr %s iifname "%s" jump sources'
   echo 'prerouting jump ports'
 
   echo 'forward ct state established,related accept'
@@ -91,7 +93,7 @@ private_iptables_rules() {
   echo "$private -m conntrack --ctstate RELATED,ESTABLISHED -j RETURN"
   if [ "$1" = iptables ]; then
     echo "$private -m addrtype ! --dst-type LOCAL,BROADCAST,MULTICAST -j RETURN"
-    dns_rules "$private -p %s -d %s -i %s --dport 53 -j $sources"
+    dns_rules + "$private -p %s -d %s -i %s --dport 53 -j $sources"
   else
     echo "$private ! -d ff00::/8 -m addrtype ! --dst-type LOCAL -j RETURN"
     echo "$private -d fe80::/10 -p udp --dport $dhcpv6_port -j RETURN"

@@ -32,6 +32,9 @@ export const RULES_VERSION = '2';
 
 export const DHCPV6_CLIENT_PORT = 546;
 
+/** How the kernel and systemd name Ethernet interfaces. The rules always cover these, so an export needs no facts of its host. */
+export const ETHERNET_PREFIXES = ['eth', 'eno', 'enp', 'ens', 'enx', 'enP', 'enX'];
+
 export interface GuardLayout {
   /** Name of the API's nftables table, or of its iptables chain. */
   readonly name: string;
@@ -102,6 +105,7 @@ const valuesOf = (guard: string, { bridge, api, private: rules }: GuardSettings)
     .flatMap(({ port, from }) => from.map((one) => `${port}=${one}`))
     .join(' '),
   dns_address: rules?.dns?.address ?? '',
+  ethernet_prefixes: ETHERNET_PREFIXES.join(' '),
   outer_interfaces: rules?.dns?.interfaces.join(' ') ?? '',
 });
 

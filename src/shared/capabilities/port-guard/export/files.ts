@@ -1,6 +1,7 @@
 /** `api: containers` and `privatePorts` in the exports: the guard's files, and how to install them. */
 
 import { API_PORT } from '../../../consul/index.js';
+import { DEFAULT_BRIDGE_ADDRESS } from '../../../desired/discovered.js';
 import { baseName } from '../../../desired/paths.js';
 import type { DesiredFile, DesiredNode } from '../../../desired/types.js';
 import { code, shellBlock } from '../../../export/text.js';
@@ -20,12 +21,18 @@ import { guardFiles, guardLayout, removalCommands, WATCH_SECONDS } from '../desi
 export function guardFilesOf({
   containerApi,
   privatePorts,
+  dns,
   clusterId,
   workdir,
 }: DesiredNode): readonly DesiredFile[] {
   const bridge = (containerApi ?? privatePorts)?.bridge;
   if (bridge === undefined) return [];
-  const rules = privatePorts && { ...privatePorts, bridges: [] };
+  const hasPrivateDns = dns?.at === 'bridge' && (privatePorts?.consul.length ?? 0) > 0;
+  const rules = privatePorts && {
+    ...privatePorts,
+    bridges: [],
+    ...(hasPrivateDns && { dns: { address: DEFAULT_BRIDGE_ADDRESS, interfaces: [] } }),
+  };
   return guardFiles(guardLayout(clusterId, workdir), {
     bridge,
     api: containerApi !== undefined,

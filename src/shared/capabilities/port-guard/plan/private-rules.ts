@@ -15,6 +15,7 @@ import {
   sameAddress,
 } from '../../../values/index.js';
 import type { OnHost, PlannedHost } from '../../contract/plan.js';
+import { ETHERNET_PREFIXES } from '../desired/guard.js';
 
 export const installedOn = ({ containerApi }: ReachableFacts) => containerApi?.private?.installed;
 
@@ -101,10 +102,11 @@ function dnsOnBridge({ node, facts }: OnHost, bridges: readonly string[]): Priva
   const { bridge } = facts.containerApi ?? {};
   const isPrivate = (node.privatePorts?.consul.length ?? 0) > 0;
   if (!isPrivate || node.dns?.at !== 'bridge' || bridge === undefined) return undefined;
+  const isEthernet = (name: string): boolean => ETHERNET_PREFIXES.some((prefix) => name.startsWith(prefix));
   const present = facts.addresses
     .filter(({ address }) => ipFamily(address) === 4)
     .map((one) => one.interface)
-    .filter((name) => name !== 'lo' && !isGuestInterface(name) && isInterfaceName(name));
+    .filter((name) => name !== 'lo' && !isEthernet(name) && !isGuestInterface(name) && isInterfaceName(name));
   // A tunnel that comes and goes must not change the plan each time.
   const former = installedOn(facts)?.dns?.interfaces ?? [];
   const ofDocker = [bridge.interface, ...bridges];
