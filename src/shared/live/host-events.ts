@@ -14,12 +14,16 @@ interface FailingContainer extends Failure {
   readonly event: Draft;
 }
 
-/** Returns a host's containers that are red or amber with proof, by name. */
+/** Returns a host's containers that are red or amber, by name. */
 function failingOn(labeled: readonly FailedContainer[], workers: readonly CrashedWorker[] = []) {
   const failing = new Map<string, FailingContainer>();
   for (const { name, kind, services, endedAt, restarting } of labeled) {
-    if (kind !== 'crash' && kind !== 'restarted') continue;
-    const event: Draft = { kind: 'service-crashed', service: services[0] ?? name };
+    if (kind === 'unregistered') continue;
+    // Nothing proves a crash of a container that has only exited, as in a power cut.
+    const event: Draft =
+      kind === 'exit'
+        ? { kind: 'worker-failed', container: name }
+        : { kind: 'service-crashed', service: services[0] ?? name };
     failing.set(name, {
       ...defined({ endedAt, restarting }),
       ...(kind === 'restarted' && { running: kind }),
@@ -102,9 +106,7 @@ export class HostEvents {
       byName.set(name, hasChanged ? { ...now, hasEvent } : known);
     }
     this.#failures.set(host, { at: reading.at, byName });
-    const isStillListed = (name: string): boolean =>
-      byName.has(name) || reading.value.some((one) => one.name === name && one.kind === 'exit');
-    const recovered = [...(before?.byName.keys() ?? [])].filter((name) => !isStillListed(name));
+    const recovered = [...(before?.byName.keys() ?? [])].filter((name) => !byName.has(name));
     return [...events, ...recovered.map((container): Draft => ({ kind: 'container-recovered', container }))];
   }
 }

@@ -103,6 +103,12 @@ it.each<[string, Evidence[], string, string[]]>([
     '- began',
     ['service-crashed'],
   ],
+  [
+    'a replica that a power cut has ended',
+    [FINE, replica('exit', 1), FINE],
+    '- began ended',
+    [FAILED, RECOVERED],
+  ],
 ])('tells of %s', (_, readings, alerts, events) => {
   expect([told(readings).join(' '), recorded(readings)]).toEqual([alerts, events]);
 });
