@@ -95,7 +95,11 @@ export function evaluate(evidence: InspectedEvidence, mutes: readonly Mute[] = [
   );
   // They come after the rules, which would take a cause at a node for a fault of its agent.
   const ofStatus = remarks.map(
-    ({ severity: _severity, hint, ...note }): Cause => ({ ...note, next: hint, evidence: [] }),
+    ({ severity: _severity, container: _container, hint, ...note }): Cause => ({
+      ...note,
+      next: hint,
+      evidence: [],
+    }),
   );
   const unsafe = new Set(unsafeActions(start.problems.filter(isAboutData)));
   // The rules can find a loss or a split that `status` does not. If a returned server causes that split, its wipe is still the remedy.

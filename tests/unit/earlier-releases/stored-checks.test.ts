@@ -64,6 +64,13 @@ describe(`the default cluster of ${RELEASE}`, () => {
     expect(evaluate(report.evidence).findings[0]).toMatchObject({ severity: 'fault', service: 'secure' });
   });
 
+  it('has failed workers in that report, whose notes have only the fields of a note', () => {
+    const { notes } = evaluate(parseReport(text('doctor-report.json'), 'doctor-report.json').evidence);
+    const ofWorkers = notes.filter(({ code }) => code === 'worker-failed');
+    expect(ofWorkers).toHaveLength(2);
+    for (const note of ofWorkers) expect(note).not.toHaveProperty('container');
+  });
+
   it.each(['unchanged', 'option'] as const)(
     'has a saved plan that only the updates of our programs outdate: %s',
     async (situation) => {
