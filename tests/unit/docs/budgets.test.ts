@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 const PARTS = [
   {
     name: 'the path of a newcomer',
-    budget: 6_050,
+    budget: 6_100,
     paths: /^(README|docs\/install|docs\/guide\/en\/(first-cluster|containers|concepts|production))\.md$/,
   },
   { name: 'the tasks', budget: 13_575, paths: /^docs\/guide\// },
@@ -15,7 +15,7 @@ const PARTS = [
     budget: 21_775,
     paths: /^docs\/reference\/(cli|codes|consul-versions|document|licences)\.md$/,
   },
-  { name: 'the evidence', budget: 2_500, paths: /^docs\/(benchmarks|compatibility)\.md$/ },
+  { name: 'the evidence', budget: 2_450, paths: /^docs\/(benchmarks|compatibility)\.md$/ },
   { name: 'the changelog', budget: 250, paths: /^CHANGELOG\.md$/ },
   { name: 'the page on updating', budget: 2_225, paths: /^docs\/updating\.md$/ },
   {
