@@ -196,10 +196,12 @@ describe('a cluster that is secured by one switch', () => {
     const { page } = app;
     await page.getByRole('main').getByRole('button', { name: 'Connect', exact: true }).click();
     await page.getByTestId('passphrase-input').waitFor({ timeout: 60_000 });
-    const denied = await deniedRequests();
+    // Consul logs a blocking query when it ends, so those from before the reset of the tokens can still appear. A first query has no index.
+    const newRequests = async () => (await deniedRequests()).filter((line) => !/[?&]index=/.test(line));
+    const denied = await newRequests();
     // Longer than the interval of the statistics, which need a token.
     await page.waitForTimeout(3000);
-    expect(await deniedRequests()).toEqual(denied);
+    expect(await newRequests()).toEqual(denied);
     await questions.passphrase(PASSPHRASE);
     await page.getByTestId('overview-health').getByText('Healthy').waitFor({ timeout: 30_000 });
     expect(await page.getByText('requires its ACL tokens').count()).toBe(0);
