@@ -1,10 +1,6 @@
 /** What fails among the applications of a cluster, in the words that the top bar, notifications and `watch` share. Pure. */
 import { type Message, msg, plural } from '../text/index.js';
-import { type Evidence, isPending, PENDING } from './evidence.js';
-import { instanceKey } from './lookup.js';
-import { containersIn } from './names/index.js';
 import { serviceKey } from './names/key.js';
-import type { NameVerdict } from './names/types.js';
 import type { LiveProblem, LiveState } from './types.js';
 
 export interface ApplicationHealth {
@@ -15,37 +11,6 @@ export interface ApplicationHealth {
   readonly failingInstances: number;
   /** The containers of a host are not known now. */
   readonly isPartlyUnread: boolean;
-}
-
-/** Returns the value of {@link LiveState.unreadContainers}. */
-export function unreadContainersIn(evidence: Evidence): NonNullable<LiveState['unreadContainers']> {
-  if (evidence.hasRegistrars !== true) return [];
-  const readings = new Map(
-    evidence.survey.hosts.map(({ host, failedContainers }) => [host, failedContainers]),
-  );
-  return evidence.datacenters
-    .flatMap(({ planned }) => planned ?? [])
-    .flatMap(({ name: node, host }) => {
-      const reading = readings.get(host) ?? PENDING;
-      return reading.state === 'complete' ? [] : { node, isPending: isPending(reading) };
-    });
-}
-
-/** Returns the value of {@link LiveState.failingInstances}. */
-export function failingInstancesIn(evidence: Evidence, verdicts: readonly NameVerdict[]): number {
-  const failingIn = (seen: Evidence['datacenters'][number]) => {
-    const failing = verdicts
-      .flatMap(({ datacenter, troubled }) => (datacenter === seen.name ? troubled : []))
-      .filter(({ standing, reported }) => standing === 'failing' && reported !== undefined);
-    if (failing.length === 0) return [];
-    const ofContainers = new Set(
-      containersIn(evidence, seen).flatMap(({ node, startedInstances = [] }) =>
-        startedInstances.map(({ id }) => instanceKey({ node, id })),
-      ),
-    );
-    return failing.filter((instance) => ofContainers.has(instanceKey(instance)));
-  };
-  return evidence.datacenters.flatMap(failingIn).length;
 }
 
 export const servicesDownIn = (problems: readonly LiveProblem[]): number =>

@@ -1,5 +1,5 @@
 import { atOnce, type Steps } from '../steps.js';
-import { failingInstancesIn, unreadContainersIn } from './application-health.js';
+import { failingInstancesIn, unreadContainersIn } from './container-readings.js';
 import { wanRtt } from './coordinates.js';
 import { datacenterSteps, serviceSteps } from './datacenter.js';
 import { type Evidence, lastKnown } from './evidence.js';

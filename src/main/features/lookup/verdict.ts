@@ -11,13 +11,8 @@ import {
 import { crashedInstances, type NodeContainers, withAbsent } from '../../../shared/live/names/crashes.js';
 import { muteHint, mutesFor, verdictText } from '../../../shared/live/names/text.js';
 import type { NameVerdict } from '../../../shared/live/names/types.js';
-import {
-  candidateOf,
-  hasNonePassing,
-  judgeService,
-  type WarningFacts,
-  warningsFail,
-} from '../../../shared/live/names/verdict.js';
+import { candidateOf, judgeService } from '../../../shared/live/names/verdict.js';
+import { hasNonePassing, type WarningFacts, warningsFail } from '../../../shared/live/names/warnings.js';
 import { gapOf, visibleIn } from '../../../shared/reading.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import { attempt } from '../../consul/reading.js';

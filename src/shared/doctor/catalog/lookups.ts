@@ -4,7 +4,7 @@ import { isResolvableLabel } from '../../live/lookup-name.js';
 import { isMaintenanceCheck, maintenanceOf } from '../../live/maintenance.js';
 import { isAccepted, knownVerdicts, warningFactsOf } from '../../live/names/index.js';
 import { serviceKey } from '../../live/names/key.js';
-import { warningsFail } from '../../live/names/verdict.js';
+import { warningsFail } from '../../live/names/warnings.js';
 import { visibleIn } from '../../reading.js';
 import { because, firstOf, msg } from '../../text/index.js';
 import { type Case, type Cause, type CauseRule, observed, running, SLACK_MS } from '../rules/case.js';

@@ -13,7 +13,8 @@ import { checksOf } from '../sight.js';
 import { crashedInstances, type NodeContainers, withAbsent } from './crashes.js';
 import { serviceKey } from './key.js';
 import type { AbsentInstance, JudgedInstance, NameVerdict } from './types.js';
-import { type Candidate, candidateOf, duringRedeploys, judgeService, type WarningFacts } from './verdict.js';
+import { type Candidate, candidateOf, duringRedeploys, judgeService } from './verdict.js';
+import type { WarningFacts } from './warnings.js';
 
 export function containersIn({ survey }: Evidence, { planned }: DatacenterEvidence): NodeContainers[] {
   const nodes = new Map(planned?.map(({ host, name }) => [host, name]));

@@ -4,7 +4,7 @@ import { suggestCommand } from '../../text/actions.js';
 import { english, firstOf, type Message, msg, plural, suggest, type Text } from '../../text/index.js';
 import { isExact, type Mute, muteText } from '../../values/mutes.js';
 import type { NameVerdict, Standing } from './types.js';
-import { hasNonePassing } from './verdict.js';
+import { hasNonePassing } from './warnings.js';
 
 type Named = Pick<NameVerdict, 'datacenter' | 'service' | 'tags'>;
 

@@ -5,7 +5,7 @@ import { type DatacenterEvidence, isPending, PENDING } from '../evidence.js';
 import { verdictsOf, warningFactsOf } from '../names/index.js';
 import { goneText, isReaped, muteHint, mutesFor, verdictText } from '../names/text.js';
 import type { NameVerdict } from '../names/types.js';
-import { warningsFail } from '../names/verdict.js';
+import { warningsFail } from '../names/warnings.js';
 import { problem, VERDICT_CODES } from '../problems.js';
 import { checksOf } from '../sight.js';
 import type { LiveEvent, LiveProblem } from '../types.js';
