@@ -40,27 +40,9 @@ describe('service discovery in init', () => {
   it.each([
     ['--service-discovery', true],
     ['--no-service-discovery', false],
-    ['--discovery', true],
-    ['--no-discovery', false],
   ])('is answered by %s', async (option, on) => {
     for (const io of [terminal(), fakeIo()]) expect((await init([option], io)).on).toBe(on);
     expect((await init([option], terminal())).io.questions).toEqual([]);
-  });
-
-  it('has the released settings with --discovery, which warns and is not in the help', async () => {
-    const [old, current] = [await init(['--discovery']), await init(['--service-discovery'])];
-    const withoutId = (text: string): string => text.replace(/^id: .*/m, '');
-    expect(withoutId(old.stdout)).toBe(
-      withoutId(current.stdout)
-        .replace('defaults: 2\n', '')
-        .replace(/^privatePorts: .*\n/m, '')
-        .replace('datacenters:', 'hostVariables: true\nconfirmUnverified: true\ncheckSecrets: true\n$&'),
-    );
-    expect(old.stderr).toMatch(/warning: .*Use --service-discovery/);
-    expect([current.topology?.defaults, current.stderr.includes('warning')]).toEqual([2, false]);
-    expect((await init(['--discovery', '--service-discovery'])).code).toBe(64);
-    for (const args of [['init', '--help'], ['man']])
-      expect((await raftyard(args)).stdout).not.toMatch(/(-|no)\\?-discovery/);
   });
 
   it('is off without a terminal, with comments that turn it on', async () => {

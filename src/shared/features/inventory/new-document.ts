@@ -2,7 +2,7 @@
 
 import { groupBy } from '../../group-by.js';
 import { defaultApi } from '../../topology/api.js';
-import { NEW_DEFAULTS, SAFEGUARDS } from '../../topology/defaults.js';
+import { NEW_DEFAULTS } from '../../topology/defaults.js';
 import {
   FULLY_SECURED,
   type HostFields,
@@ -38,8 +38,6 @@ export interface NewDocument {
   readonly secure?: boolean;
   /** Whether to set up service discovery; default false. */
   readonly discovery?: boolean;
-  /** Whether to write the document without `defaults`, as `init --discovery` always has. */
-  readonly legacy?: boolean;
   /** SSH settings of the hosts that have none of their own. */
   readonly ssh?: Login;
 }
@@ -78,7 +76,6 @@ export function documentFromHosts({
   image,
   secure = true,
   discovery = false,
-  legacy = false,
   ...given
 }: NewDocument): string {
   const roles = rolesOf(given.hosts, servers);
@@ -109,7 +106,7 @@ export function documentFromHosts({
   );
   const topology = newTopology({
     name,
-    ...(!legacy && { defaults: NEW_DEFAULTS }),
+    defaults: NEW_DEFAULTS,
     ...(image === undefined ? {} : { image }),
     api: defaultApi({ acl: secure }, 'robust'),
     secure: secure ? FULLY_SECURED : NOT_SECURED,
@@ -134,6 +131,5 @@ export function documentFromHosts({
     addresses: compactRanges(members.map(({ address }) => address)),
     ...(Object.keys(members[0]?.ssh ?? {}).length === 0 ? {} : { ssh: members[0]?.ssh }),
   }));
-  const safeguards = legacy ? SAFEGUARDS : { privatePorts: NEW_PRIVATE_PORTS };
-  return serialiseTopology({ ...topology, datacenters, ...safeguards }, { ssh, clients });
+  return serialiseTopology({ ...topology, datacenters, privatePorts: NEW_PRIVATE_PORTS }, { ssh, clients });
 }

@@ -34,8 +34,6 @@ export interface InitOptions {
   readonly detectAdvertise?: boolean;
   readonly privateNetwork?: boolean;
   readonly serviceDiscovery?: boolean;
-  /** The released option, which keeps writing the settings that scripts expect. */
-  readonly discovery?: boolean;
   readonly out?: string;
   readonly force?: boolean;
 }
@@ -94,14 +92,13 @@ export async function init(app: App, words: readonly string[], options: InitOpti
       .slice(0, 64)
       .trim() ||
       'consul');
-  const text = await withChosenDiscovery(app, options, (discovery) =>
+  const text = await withChosenDiscovery(app, options.serviceDiscovery, (discovery) =>
     documentFromHosts({
       name,
       hosts,
       servers: options.servers ?? DEFAULT_SERVERS,
       ...defined({ image }),
       discovery,
-      legacy: options.discovery === true,
       ssh,
     }),
   );

@@ -8,8 +8,6 @@ import {
 } from '../../../../shared/topology/discovery.js';
 import type { App } from '../../../cli/app.js';
 
-const LEGACY = msg`--discovery writes settings that restart Docker on every host and turn on short names, which can connect an application to the wrong service. Use --service-discovery instead.`;
-
 /**
  * Returns the document with service discovery if the user wants it, and otherwise with its keys as comments. A cluster that cannot have
  * it gets neither, and no question.
@@ -18,18 +16,15 @@ const LEGACY = msg`--discovery writes settings that restart Docker on every host
  */
 export async function withChosenDiscovery(
   app: App,
-  options: { readonly serviceDiscovery?: boolean; readonly discovery?: boolean },
+  wanted: boolean | undefined,
   write: (discovery: boolean) => string,
 ): Promise<string> {
-  const wanted = options.serviceDiscovery ?? options.discovery;
-  if (options.discovery === true)
-    app.err.line(`${app.errStyle('yellow', msg`warning:`)} ${app.errStyle.say(LEGACY)}`);
   const plain = write(false);
   const obstacle = discoveryObstacle(plain);
   if (obstacle === undefined) return (wanted ?? (await ask(app))) ? write(true) : withDiscoveryComment(plain);
   if (wanted !== true) return plain;
   throw new RaftyardError('usage', msg`this cluster cannot have service discovery: ${obstacle}`, {
-    hint: msg`Choose a later Consul with --image, or leave out ${options.discovery === true ? '--discovery' : '--service-discovery'}.`,
+    hint: msg`Choose a later Consul with --image, or leave out --service-discovery.`,
   });
 }
 

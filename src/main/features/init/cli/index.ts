@@ -1,5 +1,5 @@
 /** Defines `raftyard init`. */
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 import { msg } from '../../../../shared/text/index.js';
 import {
   type Act,
@@ -46,8 +46,6 @@ export function addInitCommand(program: Command, act: Act): void {
         .template,
     )
     .option('--no-service-discovery', msg`Do not set up service discovery, and do not ask`.template)
-    .addOption(new Option('--discovery').conflicts('serviceDiscovery').hideHelp())
-    .addOption(new Option('--no-discovery').conflicts('serviceDiscovery').hideHelp())
     .option('--out <file>', msg`Output file (default: standard output)`.template)
     .option(...FORCE)
     .option(...JSON_OPTION)
