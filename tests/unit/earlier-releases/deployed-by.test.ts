@@ -26,6 +26,8 @@ const ANY_UPDATES = 'b22984ab';
 /** Of the programs that a plan compares by recorded facts, only the guard and the watchdog have changed since these releases. */
 const LATEST = ['0db2500a5', 'a24b058ad'];
 
+const LAST_RELEASE = 'cd7077732';
+
 /** Returns the kinds of the steps that update each host. */
 const updatesOf = (version: string, topology: Topology, host: string): string[] => [
   ...(topology.api === 'containers' ? ['api-guard'] : []),
@@ -74,7 +76,12 @@ describe.each(VERSIONS)('a cluster deployed by %s', (version) => {
       expect(obstacles.map(({ code }) => code)).toEqual(form === IMPORTED ? ['not-managed'] : []);
       const { topology } = cluster;
       const changes = plan.steps.filter(changesHost);
-      expect(changes.filter((step) => !updatesProgram(topology, step))).toEqual([]);
+      const others = changes.filter((step) => !updatesProgram(topology, step));
+      // A host that changes also gets today's wording of its start script.
+      const reworded = version === 'd4b97d6e' && form === 'applications.json' ? topology.hosts : [];
+      expect(others.map(({ action }) => action)).toMatchObject(
+        reworded.map(() => ({ kind: 'file', path: '/opt/consul/consul-start.sh' })),
+      );
       // The guard has a step for its script, and one for its rules.
       if (LATEST.includes(version)) expect(changeCount(plan)).toBe(3 * topology.hosts.length);
       const { title, more } = requestOf({ topology, facts: cluster.facts, plan }, 'apply');
@@ -89,7 +96,7 @@ describe.each(VERSIONS)('a cluster deployed by %s', (version) => {
           : updatesOf(version, topology, name);
         if (version === ANY_UPDATES)
           expect([...updates, 'registrar-run']).toEqual(expect.arrayContaining(kinds));
-        else expect(kinds).toEqual(updates);
+        else expect(kinds).toEqual(version === LAST_RELEASE ? [] : updates);
       }
     },
   );

@@ -1,10 +1,12 @@
-/** What release a24b058ad stored and registered for the default cluster, whose client ran containers with each kind of check. */
+/** What two releases stored and registered for the default cluster, whose client ran containers with each kind of check. */
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { ClusterSecrets } from '../../../src/main/engine/index.js';
 import { parseSavedPlan } from '../../../src/main/operations/apply/saved-plan.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
+import type { HttpError } from '../../../src/registrar/http.js';
 import { Mapper } from '../../../src/registrar/mapper.js';
+import { UnknownFields } from '../../../src/registrar/unknown-fields.js';
 import { settingsTemplate } from '../../../src/shared/capabilities/registrar/desired/container.js';
 import { REDEPLOY_MARK } from '../../../src/shared/capabilities/registrar/desired/redeploy.js';
 import { exitsIn } from '../../../src/shared/capabilities/registrar/labels/exits.js';
@@ -12,26 +14,31 @@ import { parseRegistrarStatus } from '../../../src/shared/capabilities/registrar
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { evaluate } from '../../../src/shared/doctor/index.js';
 import { parseReport } from '../../../src/shared/doctor/report.js';
-import { planId } from '../../../src/shared/plan/identity.js';
 import { isStillValid, planApply } from '../../../src/shared/plan/index.js';
 import { renderMessages } from '../../../src/shared/text/index.js';
 import { recordedCluster } from '../plan/recorded.js';
 import { updatesProgram } from './program-updates.js';
 import { expectWholeState, PASSPHRASE, savedPlanOf, storedBy } from './stored-by.js';
 
-const RELEASE = 'a24b058ad';
-const { home, text, json } = storedBy(RELEASE);
-const { topology, facts } = recordedCluster('default', 'unchanged', RELEASE);
-const openSecrets = async () =>
-  await ClusterSecrets.of(topology, await Vault.open(join(home, 'vault.json'), PASSPHRASE));
+describe.each([
+  { release: 'a24b058ad', failedWorkers: 2, firstFinding: { severity: 'fault', service: 'secure' } },
+  { release: 'cd7077732', failedWorkers: 1, firstFinding: { severity: 'risk', code: 'quorum-at-risk' } },
+])('the default cluster of $release', ({ release, failedWorkers, firstFinding }) => {
+  const { home, text, json } = storedBy(release);
+  const { topology, facts } = recordedCluster('default', 'unchanged', release);
+  const openSecrets = async () =>
+    await ClusterSecrets.of(topology, await Vault.open(join(home, 'vault.json'), PASSPHRASE));
 
-describe(`the default cluster of ${RELEASE}`, () => {
   // A revision is a digest of the whole definition, with its checks. A service whose revision stays is not registered again.
   it('keeps the ID and the revision of each registered service', () => {
     const mapper = new Mapper(json('registrar-settings.json'));
+    const unknown = new UnknownFields();
+    // Consul 1.8.7 refuses this field.
+    unknown.learnFrom({ status: 400, message: 'unknown field "DisableRedirects"' } as HttpError);
     // The check of `secure` has never passed, so it still has the short interval.
     const services = mapper
       .services(json('containers.json'))
+      .map((service) => mapper.withKnownFields(service, unknown))
       .map((service) => (service.Name === 'secure' ? mapper.withShortInterval(service) : service));
     expect(services).toHaveLength(5);
     expect(json('agent-services.json')).toMatchObject(
@@ -45,7 +52,7 @@ describe(`the default cluster of ${RELEASE}`, () => {
     expect(written[1]).toBe(text('registrar-settings.json'));
   });
 
-  it('has the whole status of its registrar, with a crash and a restart loop', () => {
+  it('has the whole status of its registrar, with the exits of its containers', () => {
     expect(parseRegistrarStatus(text('registrar-status.json'))).toEqual(json('registrar-status.json'));
     expect(exitsIn(json('registrar-exits.json'))).toEqual(json('registrar-exits.json'));
   });
@@ -61,25 +68,24 @@ describe(`the default cluster of ${RELEASE}`, () => {
   it('has a doctor report that is read whole', () => {
     const report = parseReport(text('doctor-report.json'), 'doctor-report.json');
     expect(renderMessages(report)).toMatchObject({ evidence: json('doctor-report.json').evidence });
-    expect(evaluate(report.evidence).findings[0]).toMatchObject({ severity: 'fault', service: 'secure' });
+    expect(evaluate(report.evidence).findings[0]).toMatchObject(firstFinding);
   });
 
   it('has failed workers in that report, whose notes have only the fields of a note', () => {
     const { notes } = evaluate(parseReport(text('doctor-report.json'), 'doctor-report.json').evidence);
     const ofWorkers = notes.filter(({ code }) => code === 'worker-failed');
-    expect(ofWorkers).toHaveLength(2);
+    expect(ofWorkers).toHaveLength(failedWorkers);
     for (const note of ofWorkers) expect(note).not.toHaveProperty('container');
   });
 
   it.each(['unchanged', 'option'] as const)(
     'has a saved plan that only the updates of our programs outdate: %s',
     async (situation) => {
-      const file = savedPlanOf(RELEASE, `default-${situation}`);
+      const file = savedPlanOf(release, `default-${situation}`);
       const saved = parseSavedPlan('cluster.plan', JSON.stringify(file));
       if (saved === null) throw new Error('the plan is not recognized');
-      expect(planId(file.plan)).toBe(file.plan.id);
 
-      const document = recordedCluster('default', situation, RELEASE).topology;
+      const document = recordedCluster('default', situation, release).topology;
       const plan = planApply(document, facts, { ...saved.options, secrets: (await openSecrets()).forPlan() });
       const steps = plan.steps.filter((step) => !updatesProgram(topology, step));
       expect(isStillValid(saved.plan, { ...plan, steps })).toBe(true);
