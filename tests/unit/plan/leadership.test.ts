@@ -40,6 +40,7 @@ const facts = (...was: readonly Was[]): Facts =>
 const lost: Was = { agent: { leader: '' } };
 const waiting: Was = { agent: { leader: '', peers: [] } };
 const off: Was = { container: { running: false, hasRaftData: true } };
+const unwatched: Was = { container: { ...off.container, restart: 'no' } };
 const refuses: Was = { container: { hasRaftData: true } };
 /** An agent option that Consul does not know, from the first start on. */
 const neverUp: Was = { container: { restarting: true, hasRaftData: false } };
@@ -70,6 +71,7 @@ describe('the state of a datacenter', () => {
 describe('without a leader', () => {
   it.each([
     ['off', off],
+    ['off, without a restart policy', unwatched],
     ['stopped, with data that nobody could read', { container: { running: false } }],
   ])('servers that are %s are started unchanged, and the remaining work is reported', (_name, was) => {
     const plan = planApply(newer, facts(was));
@@ -147,15 +149,30 @@ describe('without a leader', () => {
     ).toEqual([true, true, true]);
   });
 
-  it.each([{ restart: 'no' }, { name: 'consul02-before' }])(
-    'an interrupted re-creation resumes: %o',
-    (left) => {
-      const found = facts(off, { container: { running: false, hasRaftData: true, ...left } }, off);
-      const plan = planApply(newer, found);
-      expect(replaced(plan)).toEqual(['node2']);
-      expect(stepsOfKind(plan, 'container-start').map(({ node }) => node)).toEqual(['node1', 'node3']);
-    },
-  );
+  it('an interrupted re-creation resumes once the container was set aside', () => {
+    const plan = planApply(
+      newer,
+      facts(off, { container: { ...off.container, name: 'consul02-before' } }, off),
+    );
+    expect(replaced(plan)).toEqual(['node2']);
+    expect(stepsOfKind(plan, 'container-start').map(({ node }) => node)).toEqual(['node1', 'node3']);
+  });
+
+  it('of three stopped servers without a restart policy, only the one with the new files is replaced', () => {
+    const found = facts(unwatched);
+    const { workdir } = appliedFacts(newer, bare, planApply(newer, bare))['docker02'] as ReachableFacts;
+    const plan = planApply(newer, {
+      ...found,
+      docker02: { ...(found['docker02'] as ReachableFacts), workdir },
+    });
+    expect(replaced(plan)).toEqual(['node2']);
+    expect(stepsOfKind(plan, 'container-start').map(({ node }) => node)).toEqual(['node1', 'node3']);
+  });
+
+  it('stopped servers whose only difference is the restart policy are only started', () => {
+    const plan = planApply(topology, facts(unwatched));
+    expect([replaced(plan), stepsOfKind(plan, 'container-start').length]).toEqual([[], 3]);
+  });
 
   it('a running agent without a restart policy is not stopped', () => {
     expect(replaced(planApply(newer, facts({ ...lost, container: { restart: 'no' } })))).toEqual([]);

@@ -4,7 +4,7 @@ import { combined, hooks } from '../../capabilities/contract/index.js';
 import type { OnHost } from '../../capabilities/contract/plan.js';
 import { parseAgentCommand } from '../../consul/index.js';
 import { LAST_STAGE } from '../../desired/index.js';
-import { backupContainerName, CLUSTER_LABEL } from '../../desired/labels.js';
+import { backupContainerName, CLUSTER_LABEL, CONFIG_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { sha256Hex } from '../../digest.js';
 import { type Message, msg } from '../../text/index.js';
@@ -190,22 +190,30 @@ function withOwnReasons(input: HostInput, existing: ContainerFacts | undefined, 
 
 /**
  * Returns whether a recreation was interrupted after it had stopped the old container, which may not start with the new files. A recreation
- * turns the restart policy off, stops the container, and renames it.
+ * writes the successor's start script, turns the restart policy off, stops the container, and renames it. The policy alone proves nothing,
+ * because users turn it off too.
  */
-const isHalfReplaced = (node: DesiredNode, { running, restart, name }: ContainerFacts): boolean =>
-  !running && (restart === 'no' || name === backupContainerName(node.container.name));
+function isHalfReplaced({ node, facts, keepsScript }: HostInput, existing: ContainerFacts): boolean {
+  const [script] = node.files;
+  const isSetAside = existing.name === backupContainerName(node.container.name);
+  const isOutdated = existing.labels[CONFIG_LABEL] !== node.container.labels[CONFIG_LABEL];
+  const hasNewScript = keepsScript || (script && digestAt(facts, script.path) === sha256Hex(script.content));
+  const wasStoppedForIt = existing.restart === 'no' && isOutdated && hasNewScript === true;
+  return !existing.running && (isSetAside || wasStoppedForIt);
+}
 
 /** Returns what is planned for a container: without a leader it is only started, unless a user typed the cluster's name. */
 function allowed(
-  { node, facts }: HostInput,
+  input: HostInput,
   existing: ContainerFacts | undefined,
   wanted: Wanted,
   options: NodeOptions,
 ): Wanted {
+  const { node, facts } = input;
   if (wanted.need !== 'replace' || existing === undefined) return wanted;
   if (options.leadership !== 'leaderless' || options.withoutLeader === node.clusterName) return wanted;
   if (hasLostAddress(node, facts, existing)) return wanted;
-  if (isHalfReplaced(node, existing)) return wanted;
+  if (isHalfReplaced(input, existing)) return wanted;
   return { need: existing.running ? 'none' : 'start', why: [], held: wanted.why };
 }
 
