@@ -9,7 +9,7 @@ import { withJoiningServers } from './cluster/migration.js';
 import { desiredOn } from './discovered.js';
 import type { Draft } from './draft.js';
 import type { Facts } from './facts.js';
-import { withAcceptedScripts } from './host/earlier-script.js';
+import { withExportedScript } from './host/earlier-script.js';
 import { hasNoData, lostDatacenters } from './lost-data/facts.js';
 import type { PlanOptions } from './options.js';
 import { withCaProgress } from './security/ca-progress.js';
@@ -24,7 +24,7 @@ export function draftOf(topology: Topology, observed: Facts, options: PlanOption
   const placed = placedHosts(topology);
   const facts = withoutReturnedAgents(topology, observed, placed);
   const desired = withJoiningServers(desiredOn(topology, facts), facts).map((node) =>
-    withAcceptedScripts(node, facts),
+    withExportedScript(node, facts),
   );
   const { nodes, ca } = withCaProgress(desired, facts, options.secrets);
   const rotate = options.secrets?.rotate === true && !mustKeepGossipKeys(facts, options.secrets);

@@ -1,13 +1,12 @@
 /** Decides whether two plans are the same. No message is compared, so rewording one never changes an ID. */
 
-import { releasedText } from '../desired/released-text.js';
-import { digestOf, sha256Hex } from '../digest.js';
+import { digestOf } from '../digest.js';
 import { oncePer } from '../memo.js';
 import type { Topology } from '../topology/types.js';
 import { REGISTRATION_CODES } from './capability-data/registrar.js';
 import { EFFECT_CODES } from './continuity/codes.js';
 import type { IssueCode } from './issue-codes.js';
-import type { Plan, PlanIssue, Step, StepKind } from './types.js';
+import type { Plan, PlanIssue, Step } from './types.js';
 
 /** The parts of a plan that identify it. A plan that was saved as JSON has them too. */
 export interface PlanContent extends Omit<Plan, 'id' | 'issues' | 'steps'> {
@@ -29,27 +28,17 @@ const TRANSIENT: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'private-tunnel-closed',
   'image-unavailable',
   'work-unfinished',
-  // Releases gave this another severity.
-  'no-snapshot-timer',
-  // Plans that record no build lack these. A new code needs no entry.
   'application-services-stay',
   'dns-cut-off',
   'dns-names-end',
   'dns-port-wanted',
   'firewall-needs-restart',
-  'keyring-queued',
-  'api-reload-gap',
-  'ipv6-containers',
-  'listen-loopback',
   'not-checked',
-  'resolver-loopback-name',
-  'resolver-unwatched',
+  'registrar-image-old',
   'revision-older',
   'revision-unknown',
   'secrets-reused',
   'cluster-missing',
-  'wal-not-in-document',
-  'registrar-image-old',
 ]);
 
 /** Returns the issues on which a plan's ID depends. */
@@ -66,49 +55,10 @@ export const issueKey = ({
 }: Omit<PlanIssue, 'message' | 'hint' | 'scope'>): string =>
   JSON.stringify([severity, code, host, node, address]);
 
-export type Rewording = (text: string) => string;
-
-/** Returns the steps' actions with their scripts in another wording, and with its digests in the hosts' records. */
-export function rewordedActions(steps: PlanContent['steps'], reword: Rewording): Step['action'][] {
-  const digests = new Map<string, string>();
-  // Many hosts get the same scripts.
-  const texts = new Map<string, string>();
-  const rewordedOnce = (content: string): string => {
-    const digest = sha256Hex(content);
-    const known = texts.get(digest);
-    if (known !== undefined) return known;
-    const text = reword(content);
-    texts.set(digest, text);
-    if (text !== content) digests.set(digest, sha256Hex(text));
-    return text;
-  };
-  const reworded = steps.map(({ action }): Step['action'] => {
-    if (action.kind === 'snapshot-timer' && typeof action.revoke === 'string')
-      return { ...action, revoke: reword(action.revoke) };
-    if ((action.kind !== 'file' && action.kind !== 'host-resolver') || typeof action.content !== 'string')
-      return action;
-    return { ...action, content: rewordedOnce(action.content) };
-  });
-  const recorded = <File extends { readonly sha256: string }>(file: File): File => ({
-    ...file,
-    sha256: digests.get(file?.sha256) ?? file?.sha256,
-  });
-  return reworded.map((action) => {
-    // A saved plan may be malformed.
-    if (action.kind !== 'record' || !Array.isArray(action.state?.files)) return action;
-    const { files, dns } = action.state;
-    const resolver = dns?.resolver && { dns: { ...dns, resolver: recorded(dns.resolver) } };
-    return { ...action, state: { ...action.state, files: files.map(recorded), ...resolver } };
-  });
-}
-
 /** Muting a risk changes no host, so it keeps a saved plan valid. */
 export const documentDigestOf = ({ mute: _mute, ...deployed }: Topology): string => digestOf(deployed);
 
 const LONG_LIST = 32;
-
-/** Releases gave these steps a medium risk on idle hosts too, and the IDs of their saved plans include it. */
-const RESTARTS_DOCKER: ReadonlySet<StepKind> = new Set<StepKind>(['engine-dns', 'engine-dns-undo']);
 
 /**
  * Returns the ID of a plan: the digest of its inputs, its issues, its actions and their order.
@@ -116,16 +66,15 @@ const RESTARTS_DOCKER: ReadonlySet<StepKind> = new Set<StepKind>(['engine-dns', 
  */
 export function planId(plan: PlanContent): string {
   const { version, kind, clusterId, documentDigest, factsDigest } = plan;
-  const actions = rewordedActions(plan.steps, releasedText);
-  const steps = plan.steps.map(({ id, host, node, risk, needs, startAfter, turn, action }, index) => [
+  const steps = plan.steps.map(({ id, host, node, risk, needs, startAfter, turn, action }) => [
     id,
     host,
     node,
-    RESTARTS_DOCKER.has(action.kind) ? 'medium' : risk,
+    risk,
     needs,
     startAfter,
     turn,
-    actions[index],
+    action,
   ]);
   const issues = [...new Set(lastingIssues(plan.issues).map(issueKey))].sort();
   // Steps of a large plan share long lists of steps to wait for.

@@ -1,4 +1,4 @@
-/** The codes of plan issues. Scripts read them from `--json`: add codes, but never rename one. */
+/** The codes of plan issues. Scripts read them from `--json`: renaming a documented one needs an upgrade step in the changelog. */
 
 import type { ErrorCode } from '../errors.js';
 import type { AdoptionIssueCode } from './adopted/types.js';

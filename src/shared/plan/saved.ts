@@ -1,12 +1,12 @@
 /** Compares a saved plan with the plan that was just computed. Pure. */
-import { releasedText } from '../desired/released-text.js';
+import { sha256Hex } from '../digest.js';
 import type { PlanDifference } from '../errors.js';
 import { groupBy } from '../group-by.js';
 import { msg } from '../text/index.js';
 import { unreviewedConfirmations } from './confirmations.js';
 import { covers } from './covers.js';
 import { issueText, stepKey } from './difference.js';
-import { issueKey, type Rewording, rewordedActions } from './identity.js';
+import { issueKey } from './identity.js';
 import { blockingIssues } from './plan.js';
 import { STEP_KINDS, traitsOf } from './step-kinds.js';
 import type { Plan, PlanIssue, Step } from './types.js';
@@ -14,8 +14,7 @@ import type { Plan, PlanIssue, Step } from './types.js';
 /** A plan as it was read from a file. Only its ID has been validated. */
 export interface SavedContent {
   readonly id: string;
-  /** Absent for the plans of releases that recorded no build. */
-  readonly savedBy?: 'this-build' | 'another-build' | undefined;
+  readonly isOfThisBuild?: boolean;
   readonly documentDigest?: unknown;
   readonly issues?: unknown;
   readonly steps?: unknown;
@@ -29,17 +28,51 @@ function contentOf({ issues, steps }: SavedContent): Pick<Plan, 'issues' | 'step
 }
 
 /** Returns a script without its lines of comments, which change nothing that it does. Other files stay as they are. */
-const withoutComments: Rewording = (text) =>
+const withoutComments = (text: string): string =>
   text.startsWith('#!') ? text.replace(/\n[ \t]*#(?: .*)?(?=\n)/g, '') : text;
+
+/** Returns the steps' actions without the comments of their scripts, and with the resulting digests in the hosts' records. */
+function uncommentedActions(steps: readonly Step[]): Step['action'][] {
+  const digests = new Map<string, string>();
+  // Many hosts get the same scripts.
+  const texts = new Map<string, string>();
+  const uncommentedOnce = (content: string): string => {
+    const digest = sha256Hex(content);
+    const known = texts.get(digest);
+    if (known !== undefined) return known;
+    const text = withoutComments(content);
+    texts.set(digest, text);
+    if (text !== content) digests.set(digest, sha256Hex(text));
+    return text;
+  };
+  const uncommented = steps.map(({ action }): Step['action'] => {
+    if (action.kind === 'snapshot-timer' && typeof action.revoke === 'string')
+      return { ...action, revoke: withoutComments(action.revoke) };
+    if ((action.kind !== 'file' && action.kind !== 'host-resolver') || typeof action.content !== 'string')
+      return action;
+    return { ...action, content: uncommentedOnce(action.content) };
+  });
+  const recorded = <File extends { readonly sha256: string }>(file: File): File => ({
+    ...file,
+    sha256: digests.get(file?.sha256) ?? file?.sha256,
+  });
+  return uncommented.map((action) => {
+    // A saved plan may be malformed.
+    if (action.kind !== 'record' || !Array.isArray(action.state?.files)) return action;
+    const { files, dns } = action.state;
+    const resolver = dns?.resolver && { dns: { ...dns, resolver: recorded(dns.resolver) } };
+    return { ...action, state: { ...action.state, files: files.map(recorded), ...resolver } };
+  });
+}
 
 type Change = Pick<Step, 'id' | 'host' | 'title' | 'action'>;
 
-/** Returns the steps that change a host, with their scripts in a wording that both builds share. */
-function changesAmong(steps: readonly Step[], { savedBy }: SavedContent): Change[] {
+/** Returns the steps that change a host, and leaves out the comments of their scripts if another build saved the plan. */
+function changesAmong(steps: readonly Step[], { isOfThisBuild }: SavedContent): Change[] {
   // Another build may have saved a kind of step that this one does not know.
   const changes = steps.filter(({ action }) => STEP_KINDS[action.kind]?.changesHost !== false);
-  if (savedBy === 'this-build') return changes;
-  const actions = rewordedActions(changes, savedBy === 'another-build' ? withoutComments : releasedText);
+  if (isOfThisBuild) return changes;
+  const actions = uncommentedActions(changes);
   return changes.map(({ id, host, title, action }, index) => ({
     id,
     host,

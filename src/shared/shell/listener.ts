@@ -10,7 +10,7 @@ const MATCHING = `while read -r _ address _ _ _ _ _ _ _ inode _; do
  * on this port can reach must belong to a process of the container, which has its own PID namespace. Sockets that are opened or closed
  * while the processes are read (other requests to the same agent) do not count: the connection to verify stays open all the time.
  * The table is piped: bash seeks back after each line that it reads from a file, and at each seek the kernel generates the table again.
- * Snapshot timers contain this text: see desired/released-text.ts before changing it.
+ * Snapshot timers contain this text, so a change of it is a planned update of their script.
  * Source: https://docs.kernel.org/networking/proc_net_tcp.html
  */
 export const REQUEST_LISTENER_CHECK = `port=$(printf %04X "$1"); space=$(readlink "/proc/$2/ns/pid") || exit 86

@@ -9,7 +9,6 @@ import { readWork } from '../../../src/main/engine/state/work-files.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { readSnapshot } from '../../../src/main/store/snapshots/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
-import { planId } from '../../../src/shared/plan/identity.js';
 import { blockingIssues, planApply } from '../../../src/shared/plan/index.js';
 import { changesHost } from '../../../src/shared/plan/step-kinds.js';
 import type { Step } from '../../../src/shared/plan/types.js';
@@ -36,7 +35,6 @@ describe(`the default cluster of ${RELEASE}`, () => {
     const saved = savedPlanOf(RELEASE, `default-${situation}`);
     const secrets = await ClusterSecrets.of(topology, await Vault.open(VAULT, PASSPHRASE));
     const plan = planApply(topology, facts, { ...saved.options, secrets: secrets.forPlan() });
-    expect(planId(saved.plan)).toBe(saved.plan.id);
     expect(plan.documentDigest).toBe(saved.plan.documentDigest);
     expect(blockingIssues(plan)).toEqual([]);
     expect(agentChanges(plan.steps)).toEqual(agentChanges(saved.plan.steps));

@@ -18,7 +18,6 @@ import { parseRegistrarStatus } from '../../../src/shared/capabilities/registrar
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { evaluate } from '../../../src/shared/doctor/index.js';
 import { parseReport } from '../../../src/shared/doctor/report.js';
-import { planId } from '../../../src/shared/plan/identity.js';
 import { isStillValid, planApply } from '../../../src/shared/plan/index.js';
 import { changesHost } from '../../../src/shared/plan/step-kinds.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
@@ -72,7 +71,6 @@ describe(`the default cluster of ${RELEASE}`, () => {
     const saved = savedPlanOf(RELEASE, `default-${situation}`);
     const secrets = await secretsOf(topology);
     const plan = planApply(topology, facts, { ...saved.options, secrets: secrets.forPlan() });
-    expect(planId(saved.plan)).toBe(saved.plan.id);
     expect(plan.documentDigest).toBe(saved.plan.documentDigest);
     expect(approved(plan)).toEqual(approved(saved.plan));
     expect(approved(plan).changes.length === 0).toBe(situation === 'unchanged');
@@ -194,8 +192,7 @@ describe('the default cluster of 0db2500a5', () => {
       const file = savedPlanOf(release, `default-${situation}`);
       const saved = parseSavedPlan('cluster.plan', JSON.stringify(file));
       if (saved === null) throw new Error('the plan is not recognized');
-      expect([file.build, saved.plan.savedBy]).toEqual(['972e530cfb5d3cd2', 'another-build']);
-      expect(planId(file.plan)).toBe(file.plan.id);
+      expect([file.build, saved.plan.isOfThisBuild]).toEqual(['972e530cfb5d3cd2', false]);
 
       const secrets = (await openSecrets()).forPlan();
       const planOf = (one: typeof situation) =>

@@ -154,12 +154,11 @@ loopback=127.0.1.1\tdocker01 docker01.$(id) docker01.example.com
     const planWith = (lines: string, wanted = topology): Plan =>
       planApply(wanted, on(seen(wanted), BUSY, parsed(lines)));
 
-    it('lead to a note, which does not change the plan’s ID', () => {
+    it('lead to a note', () => {
       expect(parsed(hosts).surroundings?.loopbackNames).toEqual(['docker01', 'docker01.example.com']);
       const plan = planWith(stub + hosts);
       expect(said(plan, NOTE)).toContain(`--add-host docker01.example.com:${topology.hosts[0]?.advertise}`);
       expect(said(plan, NOTE)).toContain('dns.localUpstream: false');
-      expect(plan.id).toBe(planWith(stub).id);
     });
 
     it('lead to no note if the resolver does not ask the stub, or only other names are on loopback', () => {

@@ -45,16 +45,19 @@ it.each([
   ['a blocker', withIssue('blocker', 'added-later'), [false, false, false]],
   ['other facts', withId({ ...plan, factsDigest: 'other' }), [true, true, true]],
   ['another document', withId({ ...plan, documentDigest: 'other' }), [false, false, false]],
-  ['a comment in a script', withLine('  # A comment.'), [false, true, false]],
+  ['a comment in a script', withLine('  # A comment.'), [false, true, true]],
   ['a command in a script', withLine('reboot # A comment.'), [false, false, false]],
   ['fewer steps', withId({ ...plan, steps: plan.steps.slice(0, 3) }), [true, true, true]],
-])('judges %s in a plan of this build, another one, and a release', async (_change, current, expected) => {
-  const file = join(folder, 'plan.json');
-  await writeSavedPlan(file, { file, document: '', options: {}, plan });
-  const written = JSON.parse(readFileSync(file, 'utf8'));
-  const verdicts = [written.build, 'another', undefined].map((build) => {
-    const saved = parseSavedPlan(file, JSON.stringify({ ...written, build }));
-    return saved && isStillValid(saved.plan, current);
-  });
-  expect(verdicts).toEqual(expected);
-});
+])(
+  'judges %s in a plan of this build, another one, and one that recorded none',
+  async (_change, current, expected) => {
+    const file = join(folder, 'plan.json');
+    await writeSavedPlan(file, { file, document: '', options: {}, plan });
+    const written = JSON.parse(readFileSync(file, 'utf8'));
+    const verdicts = [written.build, 'another', undefined].map((build) => {
+      const saved = parseSavedPlan(file, JSON.stringify({ ...written, build }));
+      return saved && isStillValid(saved.plan, current);
+    });
+    expect(verdicts).toEqual(expected);
+  },
+);

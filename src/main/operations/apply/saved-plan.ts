@@ -101,7 +101,6 @@ export function parseSavedPlan(file: string, text: string): SavedPlan | null {
   const options = (saved.options ?? {}) as Partial<Record<keyof PlanOptions, unknown>>;
   if (typeof saved.file !== 'string' || typeof saved.document !== 'string' || typeof plan?.id !== 'string')
     throw new RaftyardError('usage', msg`${file} is not a complete plan`, { hint: msg`Plan again.` });
-  const savedBy = saved.build === BUILD ? 'this-build' : 'another-build';
   return {
     file: saved.file,
     document: saved.document,
@@ -112,6 +111,6 @@ export function parseSavedPlan(file: string, text: string): SavedPlan | null {
       snapshot: options.snapshot !== false,
       ...(options.limit === undefined ? {} : { limit: [options.limit].flat().map(String) }),
     },
-    plan: { ...plan, id: plan.id, savedBy: saved.build === undefined ? undefined : savedBy },
+    plan: { ...plan, id: plan.id, isOfThisBuild: saved.build === BUILD },
   };
 }

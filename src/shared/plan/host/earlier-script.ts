@@ -1,8 +1,7 @@
 /** Recognises a start script that an earlier version of Raftyard wrote for the same document. A new version alone changes no host. */
 import { CONFIG_LABEL } from '../../desired/labels.js';
-import { acceptedText } from '../../desired/released-text.js';
 import { exportedScript } from '../../desired/script.js';
-import type { DesiredFile, DesiredNode } from '../../desired/types.js';
+import type { DesiredNode } from '../../desired/types.js';
 import { sha256Hex } from '../../digest.js';
 import type { ContainerFacts, Facts, ReachableFacts } from '../facts.js';
 import { digestAt, fileAt } from './files.js';
@@ -59,34 +58,16 @@ export function hasEarlierScript(
   );
 }
 
-/** Returns the start script that an export has for a node, if the host has exactly that. @param found SHA-256 of the host's script */
-function acceptedExport(node: DesiredNode, found: string): string | undefined {
-  const asFound = (exported: string | undefined): string | undefined => {
-    const text = exported && acceptedText(exported, found);
-    return text !== undefined && sha256Hex(text) === found ? text : undefined;
-  };
-  return asFound(exportedScript(node)) ?? asFound(exportedScript(node, []));
-}
-
-/** Returns a node with the scripts that its host already has, if they are an export's or differ only in wording: neither adds a step. */
-export function withAcceptedScripts(node: DesiredNode, facts: Facts): DesiredNode {
+/** Returns a node with the start script that its host already has, if that is an export's: it adds no step. */
+export function withExportedScript(node: DesiredNode, facts: Facts): DesiredNode {
   const found = facts[node.host];
-  if (found?.reachable !== true) return node;
-  const accepted = (files: readonly DesiredFile[]): DesiredFile[] =>
-    files.map((file) => {
-      const digest = digestAt(found, file.path);
-      // A start script is composed when its content is first read.
-      if (digest === undefined) return file;
-      const worded = acceptedText(file.content, digest);
-      const isOther = file === node.files[0] && sha256Hex(worded) !== digest;
-      const content = (isOther ? acceptedExport(node, digest) : undefined) ?? worded;
-      // Other parts of the node refer to these objects.
-      return content === file.content ? file : { ...file, content };
-    });
-  const { files, snapshots } = node;
-  return {
-    ...node,
-    files: accepted(files),
-    ...(snapshots && { snapshots: { ...snapshots, files: accepted(snapshots.files) } }),
-  };
+  const [script, ...others] = node.files;
+  if (found?.reachable !== true || script === undefined) return node;
+  const digest = digestAt(found, script.path);
+  // A start script is composed when its content is first read.
+  if (digest === undefined || digest === sha256Hex(script.content)) return node;
+  const content = [exportedScript(node), exportedScript(node, [])].find(
+    (exported) => exported !== undefined && sha256Hex(exported) === digest,
+  );
+  return content === undefined ? node : { ...node, files: [{ ...script, content }, ...others] };
 }

@@ -1,6 +1,5 @@
 /** DNS changes that a host needs to resolve names through Consul, and changes of ours to be undone. Pure. */
 
-import { acceptedText } from '../../../desired/released-text.js';
 import type { DesiredDns, DesiredNode } from '../../../desired/types.js';
 import { sha256Hex } from '../../../digest.js';
 import type { DnsFacts, DnsHostState, DnsNeed } from '../../../plan/capability-data/dns.js';
@@ -33,7 +32,7 @@ interface ResolvedChange {
 function resolvedChange(wanted: DesiredDns, dns: DnsFacts): ResolvedChange {
   const at = wanted.resolver?.hostPort ? HOST_ENDPOINT : endpointOf(wanted, dns);
   if (!wanted.hosts || dns.resolved === undefined || at === undefined) return {};
-  const content = acceptedText(resolverFile(at.address, at.port), dns.resolved.sha256);
+  const content = resolverFile(at.address, at.port);
   const sha256 = sha256Hex(content);
   const path = wanted.resolverPath;
   return {
