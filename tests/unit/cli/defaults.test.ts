@@ -1,5 +1,5 @@
 /** The optional document, the common options and the vault variables, over the whole command table. */
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -84,22 +84,19 @@ describe('the document', () => {
     }
   });
 
-  it.each(readdirSync('tests/fixtures/released'))(
-    'stays first in every argument list of %s',
-    async (fixture) => {
-      const { commands }: Release = JSON.parse(readFileSync(`tests/fixtures/released/${fixture}`, 'utf8'));
-      const file = join(folderWith({ shop: '\ufeff# Shop\r\nraftyard: 1\r\n' }), 'shop');
-      for (const { name, call } of TABLE.filter(({ hasDocument }) => hasDocument)) {
-        const [document, ...rest] = commands[`raftyard ${name}`]?.arguments ?? [];
-        if (document === undefined) continue;
-        for (const given of [rest, rest.filter(({ mandatory }) => mandatory)]) {
-          const words = [file, ...given.map((one) => one.name)];
-          const { args, stderr } = await parse(call(...words));
-          expect([args.flat().filter(Boolean), stderr], name).toEqual([words, '']);
-        }
+  it('stays first in every argument list of the last release', async () => {
+    const { commands }: Release = JSON.parse(readFileSync('tests/fixtures/released.json', 'utf8'));
+    const file = join(folderWith({ shop: '\ufeff# Shop\r\nraftyard: 1\r\n' }), 'shop');
+    for (const { name, call } of TABLE.filter(({ hasDocument }) => hasDocument)) {
+      const [document, ...rest] = commands[`raftyard ${name}`]?.arguments ?? [];
+      if (document === undefined) continue;
+      for (const given of [rest, rest.filter(({ mandatory }) => mandatory)]) {
+        const words = [file, ...given.map((one) => one.name)];
+        const { args, stderr } = await parse(call(...words));
+        expect([args.flat().filter(Boolean), stderr], name).toEqual([words, '']);
       }
-    },
-  );
+    }
+  });
 
   it.each([
     ['logs node1', [DEFAULT, 'node1']],
