@@ -252,8 +252,7 @@ export async function givenArchive(
 export async function dropGiven(inUse: ReadonlySet<string>): Promise<void> {
   for (const name of await readdir(cachePath()).catch(() => [])) {
     const file = join(cachePath(), name);
-    // Earlier versions did not name the data directory.
-    const isOwn = name.startsWith(givenPrefix()) || /^given-consul-\w+\./.test(name);
-    if (isOwn && name.endsWith('.tar') && !inUse.has(file)) await rm(file, { force: true });
+    if (name.startsWith(givenPrefix()) && name.endsWith('.tar') && !inUse.has(file))
+      await rm(file, { force: true });
   }
 }

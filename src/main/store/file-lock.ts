@@ -1,5 +1,4 @@
 /** Local lock files, for files that several Raftyard processes change. */
-import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, open, readFile, rm, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
@@ -7,34 +6,27 @@ import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
 import { pollUntil, stopIfAborted } from '../lib/wait.js';
 import { fileError } from './file-error.js';
-import { hasEnded, isProvenDead, processIdentity, thisProcess } from './process-identity.js';
+import { isProvenDead, type ProcessIdentity, processIdentity, thisProcess } from './process-identity.js';
 
-/** Milliseconds after which an empty lock file counts as left behind by a dead process. */
+/** Milliseconds after which an incomplete lock file counts as left behind by a dead process. */
 const UNFILLED_MS = 10_000;
 
-/** Returns the lock file's line: process id, start time, and the rest as JSON; earlier versions use only the first two. */
-function ownLine(): string {
-  const { pid, started, ...rest } = thisProcess();
-  return `${pid} ${started} ${JSON.stringify({ ...rest, nonce: randomUUID() })}\n`;
-}
-
-function isDead(text: string): boolean {
-  const [pid, started = '', rest] = text.trim().split(' ');
-  if (rest === undefined) return hasEnded({ pid: Number(pid), started });
+/** Returns the holder that a lock file names; undefined if the file is incomplete. */
+function holderIn(text: string): ProcessIdentity | undefined {
   try {
-    return isProvenDead(
-      processIdentity.parse({ ...(JSON.parse(rest) as object), pid: Number(pid), started }),
-    );
+    return processIdentity.parse(JSON.parse(text));
   } catch {
-    return false;
+    return undefined;
   }
 }
 
 async function isHeldByDead(file: string): Promise<boolean> {
   try {
-    const text = await readFile(file, 'utf8');
+    const holder = holderIn(await readFile(file, 'utf8'));
     // Either just created and not filled yet, or its writer died in between.
-    return /^[1-9]/.test(text) ? isDead(text) : Date.now() - (await stat(file)).mtimeMs > UNFILLED_MS;
+    return holder === undefined
+      ? Date.now() - (await stat(file)).mtimeMs > UNFILLED_MS
+      : isProvenDead(holder);
   } catch {
     return false;
   }
@@ -58,7 +50,7 @@ async function take(file: string): Promise<boolean> {
     await mkdir(dirname(file), { recursive: true });
     const handle = await open(file, 'wx', 0o600);
     try {
-      await handle.writeFile(ownLine());
+      await handle.writeFile(JSON.stringify(thisProcess()));
     } catch (error) {
       await rm(file, { force: true });
       throw error;

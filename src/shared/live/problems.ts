@@ -81,7 +81,6 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'certificate-not-loaded': 'warning',
   'snapshot-old': 'warning',
   'no-backups': 'note',
-  'services-truncated': 'warning',
   'service-public': 'note',
   'dns-musl': 'note',
   'dns-short-names': 'note',

@@ -219,7 +219,6 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'version-unsupported': () => [{ kind: 'hint', action: 'upgrade' }],
   'snapshot-old': (problem) => [...suggestedBy(problem), { kind: 'back-up' }],
   'no-backups': () => [{ kind: 'back-up' }],
-  'services-truncated': () => [{ kind: 'page', page: 'consul-ui' }],
   'node-maintenance': endMaintenance,
   'service-maintenance': endMaintenance,
   'service-withheld': ofWithheld,

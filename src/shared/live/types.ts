@@ -160,7 +160,6 @@ export type LiveProblemCode =
   | 'host-unreachable'
   | 'docker-unavailable'
   // No longer reported, but part of the released JSON schema.
-  | 'services-truncated'
   | 'wan-cut'
   | 'certificate-ends'
   | 'token-needed'

@@ -72,9 +72,8 @@ describe(`restart --all of ${RELEASE}, killed after the server`, () => {
     );
   }
 
-  it('is not repeated on the server, unless its configuration has changed', async () => {
-    expect(await isDone(text('restart/raftyard.json'))).toBe(true);
-    expect(await isDone('{ "log_level": "debug" }')).toBe(false);
+  it('is repeated on the server, because its mark says nothing of the program and the certificates', async () => {
+    expect(await isDone(text('restart/raftyard.json'))).toBe(false);
   });
 
   it('keeps the whole baseline of the client’s applications', async () => {

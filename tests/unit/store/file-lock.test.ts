@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { withLock } from '../../../src/main/store/file-lock.js';
-import { isProvenDead, thisProcess } from '../../../src/main/store/process-identity.js';
+import { isProvenDead, type ProcessIdentity, thisProcess } from '../../../src/main/store/process-identity.js';
 import { temporaryFolder } from '../../support/temporary.js';
 
 let file: string;
@@ -12,6 +12,8 @@ beforeEach(() => {
   file = join(temporaryFolder('raftyard-lock-'), 'sub', 'x.lock');
 });
 afterEach(() => rmSync(join(file, '..', '..'), { recursive: true, force: true }));
+
+const heldBy = (other: Partial<ProcessIdentity>): string => JSON.stringify({ ...thisProcess(), ...other });
 
 describe('withLock', () => {
   it('allows one holder at a time', async () => {
@@ -36,13 +38,13 @@ describe('withLock', () => {
   it('takes over from a process that is gone', async () => {
     await withLock(file, () => Promise.resolve());
     const gone = spawnSync(process.execPath, ['-e', '']).pid;
-    writeFileSync(file, `${gone} 1\n`);
+    writeFileSync(file, heldBy({ pid: gone }));
     expect(await withLock(file, () => Promise.resolve('in'), { timeoutMs: 2_000 })).toBe('in');
   });
 
   it('takes over where the process id now belongs to another process', async () => {
     await withLock(file, () => Promise.resolve());
-    writeFileSync(file, `${process.pid} 1\n`); // our own id, another start time
+    writeFileSync(file, heldBy({ started: '1' }));
     expect(await withLock(file, () => Promise.resolve('in'), { timeoutMs: 2_000 })).toBe('in');
   });
 
@@ -50,7 +52,7 @@ describe('withLock', () => {
     await withLock(file, () => Promise.resolve());
     const gone = spawnSync(process.execPath, ['-e', '']).pid;
     for (let round = 0; round < 3; round += 1) {
-      writeFileSync(file, `${gone} 1\n`);
+      writeFileSync(file, heldBy({ pid: gone }));
       let inside = 0;
       let most = 0;
       const work = async () => {

@@ -1,7 +1,6 @@
 /** The locks of one run on one host: they keep other runs from changing the same cluster or host. */
 
 import { randomUUID } from 'node:crypto';
-import { hostname } from 'node:os';
 import { RaftyardError } from '../../../shared/errors.js';
 import { HOST_LOCK, lockPath } from '../../../shared/plan/index.js';
 import { msg, suggest } from '../../../shared/text/index.js';
@@ -90,9 +89,8 @@ export class HostLock {
     why?: string,
   ) {
     this.#paths = [lockPath(clusterId), HOST_LOCK];
-    // Earlier versions require the computer name and the process id.
-    const old = { who, computer: hostname(), pid: process.pid, since: new Date().toISOString() };
-    this.#holder = JSON.stringify({ ...old, why, nonce: this.#nonce, process: thisProcess() });
+    const since = new Date().toISOString();
+    this.#holder = JSON.stringify({ who, since, why, nonce: this.#nonce, process: thisProcess() });
   }
 
   /** The host's records of unfinished changes, which were read when the locks were taken. */

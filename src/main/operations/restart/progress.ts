@@ -61,9 +61,7 @@ export async function wasRestarted(
   start: Start,
 ): Promise<boolean> {
   const { stdout } = await connection.script(READ, [markPath(topology, connection)], { root: 'if-possible' });
-  // The mark of an earlier release has only the first line.
-  const digest = stdout.includes('\n') ? startDigest : configDigest;
-  return stdout !== '' && stdout === (await digest(connection, topology, start));
+  return stdout !== '' && stdout === (await startDigest(connection, topology, start));
 }
 
 /** @throws RaftyardError command-failed, and connection errors */

@@ -1,7 +1,6 @@
 /** Locks on fake hosts: what is locked when, and what a run may do meanwhile. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
-import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { HostLock } from '../../../../src/main/engine/runner/host-lock.js';
@@ -43,8 +42,7 @@ const look =
     return { plan };
   };
 
-/** As earlier versions write it. */
-const someone = { who: 'ann@there', computer: 'there', pid: 1, since: '2026-01-01' };
+const someone = { who: 'ann@there', since: '2026-01-01' };
 const begin = async () => true;
 
 describe('a run under the lock', () => {
@@ -151,7 +149,7 @@ describe('the lock of a host', () => {
   const lockOf = (hosts: LockHosts, who: string, cluster = topology.id) =>
     new HostLock(hosts.connection('docker01'), cluster, who, 'rotate shop');
   const gone = { ...thisProcess(), pid: spawnSync('true').pid };
-  const left = { who: 'me@here', computer: hostname(), pid: gone.pid, since: '2026-01-01', nonce: 'n' };
+  const left = { who: 'me@here', since: '2026-01-01', nonce: 'n' };
 
   it('is taken over by exactly one contender, and only from a process that is proven dead', async () => {
     const hosts = new LockHosts();
@@ -164,8 +162,8 @@ describe('the lock of a host', () => {
     expect(hosts.locked).toEqual([]);
   });
 
-  it('of another computer of the same name, or of an earlier Raftyard, is left alone', async () => {
-    const elsewhere = { ...gone, boot: 'another', computer: `${hostname()}/another` };
+  it('of another computer of the same name, or without a process, is left alone', async () => {
+    const elsewhere = { ...gone, boot: 'another', computer: `${gone.computer}-another` };
     for (const holder of [
       { ...left, process: elsewhere },
       { ...left, nonce: undefined },
