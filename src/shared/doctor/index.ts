@@ -13,7 +13,6 @@ import { isMuted } from '../values/muted.js';
 import type { Mute } from '../values/mutes.js';
 import { explain, isOutOfSight } from './causes.js';
 import { isFault, NOTE_CODES, severityOf } from './codes.js';
-import { withTroubled } from './earlier-reports.js';
 import { historySummary } from './history/index.js';
 import { loadSummary } from './load/index.js';
 import { adviceFor, offersFor } from './managed-advice.js';
@@ -43,7 +42,7 @@ const needsCause = (problem: LiveProblem): boolean =>
 
 /** Returns the problems of `status`. Without a document, nothing says how agents should be set up, or that datacenters belong together. */
 export function caseOf(read: InspectedEvidence) {
-  const evidence = withRunChecks(withTroubled(read));
+  const evidence = withRunChecks(read);
   const { at, target } = evidence.inspection;
   const { datacenters, problems } = buildLiveState(
     { ...evidence, hasMoreNodes: target === 'hosts', hasNoDocument: target !== 'document' },

@@ -4,6 +4,7 @@ import { RaftyardError } from '../errors.js';
 import { list, name } from '../live/fields.js';
 import { type Message, msg, renderMessages, type Text } from '../text/index.js';
 import { MUTED_STATES, type Mute } from '../values/mutes.js';
+import { migrated, withAnswer } from './earlier-reports.js';
 import { evaluate } from './index.js';
 import { evidenceSchema } from './report-evidence.js';
 import { redacted } from './report-redaction.js';
@@ -61,7 +62,7 @@ export const damagedReport = (file: string, why: Text, cause?: unknown): Raftyar
 
 function jsonOf(text: string, file: string): unknown {
   try {
-    return JSON.parse(text);
+    return JSON.parse(text, withAnswer);
   } catch {
     // The parser's message quotes the file.
     if (text.includes(FORMAT)) throw damagedReport(file, msg`it is not valid JSON, or is incomplete`);
@@ -86,5 +87,5 @@ export function parseReport(text: string, file: string): Report {
     );
   const { data, error } = body.safeParse(json);
   if (data === undefined) throw damagedReport(file, msg`${placeOf(error)} is missing or not valid`);
-  return data;
+  return { ...data, evidence: migrated(data.evidence) };
 }

@@ -86,26 +86,14 @@ export const schemaOf =
   ): z.ZodType<T> =>
     schema;
 
-/** The reports of release 1836d1a4 lack `answer`, and have these reasons instead. */
-const RELEASED_ANSWERS = [
-  ['Consul is rate limiting', 'rate-limited'],
-  ['Consul does not know the ACL token', 'unknown-token'],
-  ['Consul returned', 'error'],
-] as const;
-
-const storedGap = z
-  .object({
+export const gap = schemaOf<Gap>()(
+  z.object({
     cause: z.enum(['failed', 'denied', 'filtered', 'sampled', 'unsupported', 'no-access', 'pending']),
     reason: line,
     code: name.exactOptional(),
     answer: z.enum(['rate-limited', 'unknown-token', 'error']).exactOptional(),
-  })
-  .transform((read): typeof read => {
-    const answer = read.answer ?? RELEASED_ANSWERS.find(([start]) => read.reason.startsWith(start))?.[1];
-    return answer === undefined ? read : { ...read, answer };
-  });
-
-export const gap = schemaOf<Gap>()(storedGap);
+  }),
+);
 
 export const reading = <T>(data: z.ZodType<T>): z.ZodType<Reading<T>> =>
   z.discriminatedUnion('state', [

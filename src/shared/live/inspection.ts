@@ -124,7 +124,7 @@ const certificates = z.object({
 const access = z.object({
   /** Whether the token in the agent's files may update its node. `rejected`: Consul does not know the token. */
   token: z.enum(['works', 'rejected', 'denied', 'none', 'unknown']),
-  /** The IDs of the agent's services that the catalog lacks; absent if that cannot be read. */
+  /** Only in reports without a reading of the catalog: the IDs of the agent's services that the catalog lacks. */
   unregistered: names.optional(),
 });
 

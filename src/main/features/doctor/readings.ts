@@ -2,7 +2,6 @@
 import { defined } from '../../../shared/values/defined.js';
 import { consulApi } from '../../consul/client.js';
 import { readCatalog } from './catalog/read.js';
-import { withUnregistered } from './catalog/unregistered.js';
 import { readHistory } from './history/read.js';
 import { inspectSites, type Site } from './inspect/index.js';
 import { readLoad } from './load/read.js';
@@ -20,10 +19,7 @@ export async function takeReadings(round: Round) {
     readHistory(round),
   ]);
   const load = brief ?? (await round.listen?.(round));
-  return {
-    evidence: { ...evidence, ...defined({ paths, catalog, load, history }) },
-    inspected: { ...inspected, agents: inspected.agents.map((agent) => withUnregistered(agent, catalog)) },
-  };
+  return { evidence: { ...evidence, ...defined({ paths, catalog, load, history }) }, inspected };
 }
 
 /** Like {@link takeReadings}, for agents on their hosts. */

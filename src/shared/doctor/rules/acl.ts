@@ -85,10 +85,7 @@ function serviceTokens(c: Case, agent: Agent): Cause | undefined {
       denied.set(id, observed(agent.host, at, text));
     else if (/Synced service|Deregistered service/.test(text)) denied.delete(id);
   }
-  // The reports of earlier releases have no reading of the catalog.
-  const unregistered = c.evidence.catalog
-    ? differencesOf(c, agent)?.onlyAtAgent.map(({ id }) => id)
-    : seen.access && visibleIn(seen.access)?.unregistered;
+  const unregistered = differencesOf(c, agent)?.onlyAtAgent.map(({ id }) => id);
   const unsynced = isUnsynced(c, agent);
   const ids = [...denied.keys()].filter(
     (id) => unsynced !== undefined || (unregistered?.includes(id) ?? true),
