@@ -260,13 +260,13 @@ module.exports = {
     only(
       'live',
       ['^src/shared/live/(?!rules/|survey)', capability('live')],
-      ['^src/shared/(live/|clean|shell/quote)', capability('live'), ground, ...npm('zod')],
+      ['^src/shared/(live/|clean|shell/quote)', capability('live'), ground, ...npm('zod', 'fast-equals')],
     ),
     // They share some findings with the plan.
     only('rules', '^src/shared/live/(rules/|survey)', [
       '^src/shared/(live|plan|desired|consul|snapshots)/',
       ground,
-      ...npm('zod'),
+      ...npm('zod', 'fast-equals'),
     ]),
     only('settled', '^src/shared/settled/', ['^src/shared/(settled|live|plan|topology)/', ground]),
     only('doctor', '^src/shared/doctor/', [

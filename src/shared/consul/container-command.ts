@@ -1,4 +1,5 @@
 /** Parses the command of a container that Raftyard did not start into a Consul subcommand and its options. */
+import { shellWords } from '../values/shell-words.js';
 
 /** Commands of the consul program that start no agent. Source: https://developer.hashicorp.com/consul/commands */
 const OTHER_COMMANDS: ReadonlySet<string> = new Set(
@@ -8,15 +9,6 @@ const OTHER_COMMANDS: ReadonlySet<string> = new Set(
     'troubleshoot validate version watch'
   ).split(' '),
 );
-
-/** Splits a command line into words as a shell does, without expansions. */
-function shellWords(line: string): string[] {
-  return [...line.matchAll(/(?:"(?:\\.|[^"\\])*"|'[^']*'|\\.|[^\s"'\\])+/gs)].map(([word]) =>
-    word.replace(/"((?:\\.|[^"\\])*)"|'([^']*)'|\\(.)/gs, (_all, double, single, escaped) =>
-      String(double?.replace(/\\(["\\$`])/g, '$1') ?? single ?? escaped),
-    ),
-  );
-}
 
 export interface ConsulCommand {
   /** `agent` or another Consul subcommand; absent if it cannot be determined, as with a custom entrypoint. */

@@ -1,4 +1,5 @@
 /** Builds the live state of one datacenter from the evidence. Pure. */
+import { deepEqual } from 'fast-equals';
 import { groupBy } from '../group-by.js';
 import { oncePer } from '../memo.js';
 import { visibleIn } from '../reading.js';
@@ -17,7 +18,7 @@ import {
   type PlannedNode,
 } from './evidence.js';
 import { isMaintenanceCheck, maintenanceOf } from './maintenance.js';
-import { isEqual, leaderIn, mergedLeader, mergedMembers, mergedRaft, rivalLeaders } from './merge.js';
+import { leaderIn, mergedLeader, mergedMembers, mergedRaft, rivalLeaders } from './merge.js';
 import type {
   ObservedCheck,
   ObservedInstance,
@@ -267,7 +268,7 @@ export function* serviceSteps(
     const own = onNode?.get(observed.id) ?? [];
     const failing = onNode?.get('')?.filter(({ status }) => status !== 'passing') ?? [];
     const known = BUILT.get(observed);
-    if (known !== undefined && isEqual(known.own, own) && isEqual(known.failing, failing))
+    if (known !== undefined && deepEqual(known.own, own) && deepEqual(known.failing, failing))
       return known.instance;
     const instance = instanceOf(observed, own, failing);
     BUILT.set(observed, { own, failing, instance });

@@ -1,4 +1,5 @@
 /** Merges the views of several servers into one. */
+import { deepEqual } from 'fast-equals';
 import { areSplit } from '../probes/raft.js';
 import { type Reading, visibleIn } from '../reading.js';
 import {
@@ -138,7 +139,7 @@ export function bestReading<T>(
  * not redraw them. Returns `before` itself if nothing changed. For plain JSON data.
  */
 export function reuse<T>(before: unknown, after: T): T {
-  if (isEqual(before, after)) return before as T;
+  if (deepEqual(before, after)) return before as T;
   if (typeof before !== 'object' || typeof after !== 'object' || before === null || after === null)
     return after;
   if (Array.isArray(after)) {
@@ -152,21 +153,3 @@ export function reuse<T>(before: unknown, after: T): T {
 }
 
 type Fields = Readonly<Record<string, unknown>>;
-
-/** Compares plain JSON data without copying any, because most of a large state is unchanged. */
-export function isEqual(a: unknown, b: unknown): boolean {
-  if (Object.is(a, b)) return true;
-  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
-  if (Array.isArray(a) || Array.isArray(b))
-    return (
-      Array.isArray(a) &&
-      Array.isArray(b) &&
-      a.length === b.length &&
-      a.every((item, index) => isEqual(item, b[index]))
-    );
-  const keys = Object.keys(a);
-  return (
-    keys.length === Object.keys(b).length &&
-    keys.every((key) => Object.hasOwn(b, key) && isEqual((a as Fields)[key], (b as Fields)[key]))
-  );
-}

@@ -1,9 +1,10 @@
+import { deepEqual } from 'fast-equals';
 import { atOnce, type Steps } from '../steps.js';
 import { failingInstancesIn, unreadContainersIn } from './container-readings.js';
 import { wanRtt } from './coordinates.js';
 import { datacenterSteps, serviceSteps } from './datacenter.js';
 import { type Evidence, lastKnown } from './evidence.js';
-import { isEqual, reuse } from './merge.js';
+import { reuse } from './merge.js';
 import { knownVerdicts } from './names/index.js';
 import { linkBetween } from './rules/federation.js';
 import { problemSteps } from './rules/index.js';
@@ -123,5 +124,5 @@ export function hasChanged(before: LiveState | null, after: LiveState): boolean 
       nodes: datacenter.nodes.map(({ raft: _raft, ...node }) => node),
     })),
   });
-  return !isEqual(plain(before), plain(after));
+  return !deepEqual(plain(before), plain(after));
 }

@@ -6,6 +6,7 @@ import { posix } from 'node:path';
 import { RaftyardError } from '../../../shared/errors.js';
 import { SYSTEMD_LIST } from '../../../shared/shell/systemd.js';
 import { msg } from '../../../shared/text/index.js';
+import { shellWords, unquoted } from '../../../shared/values/shell-words.js';
 import type { HostConnection } from '../../host/types.js';
 import { variablesOf } from './processes.js';
 import type { HostCommand } from './validate-agent.js';
@@ -29,18 +30,6 @@ for pattern; do
 done`;
 
 const IS_SCRIPT = `[ "$(head -c 2 -- "$(command -v "$1")" 2>/dev/null)" != '#!' ] || echo script`;
-
-const QUOTED = /"((?:\\.|[^"\\])*)"|'([^']*)'|\\(.)/gs;
-
-const unquoted = (text: string): string =>
-  text.replace(
-    QUOTED,
-    (_all, double?: string, single?: string, escaped?: string) =>
-      double?.replace(/\\(["\\$`])/g, '$1') ?? single ?? escaped ?? '',
-  );
-
-const wordsOf = (line: string): string[] =>
-  (line.match(new RegExp(`(?:${QUOTED.source}|\\S)+`, 'gs')) ?? []).map(unquoted);
 
 const withoutComments = (text: string): string => text.replace(/^[ \t]*[#;].*\n/gm, '');
 
@@ -69,7 +58,7 @@ function assignmentsIn(text: string): string[] {
 
 const expanded = (word: string, env: HostCommand['env']): string[] =>
   /^\$\w+$/.test(word)
-    ? wordsOf(env[word.slice(1)] ?? '')
+    ? shellWords(env[word.slice(1)] ?? '')
     : [word.replace(/\$\$|\$\{(\w+)\}/g, (_all, name?: string) => (name ? (env[name] ?? '') : '$'))];
 
 function specifiersOf(unit: string, hostname: string): Readonly<Record<string, string>> {
@@ -113,10 +102,10 @@ export async function unitCommand(
       }),
     );
   const [, prefix = '', line = ''] = /^([-@:+!]*)(.*)/.exec(all('ExecStart')[0] ?? '') ?? [];
-  const [program = '', ...words] = wordsOf(line);
-  const [files, assigned] = [all('EnvironmentFile'), all('Environment').flatMap(wordsOf)];
+  const [program = '', ...words] = shellWords(line);
+  const [files, assigned] = [all('EnvironmentFile'), all('Environment').flatMap(shellWords)];
   const cwd = all('WorkingDirectory').at(-1)?.replace(/^-/, '') ?? '/';
-  const groups = all('SupplementaryGroups').flatMap(wordsOf);
+  const groups = all('SupplementaryGroups').flatMap(shellWords);
   const user = { uid: all('User').at(-1) ?? 0, gid: all('Group').at(-1), groups };
   if (!isKnown || cwd === '~' || IMPLICIT.test(line) || !posix.basename(program).includes('consul'))
     return undefined;

@@ -1,8 +1,8 @@
 /** Rules on the age of snapshots. */
+import { deepEqual } from 'fast-equals';
 import { mapReading, unavailable, visibleIn } from '../../reading.js';
 import { isTooOld } from '../../snapshots/index.js';
 import { msg, offering, suggest } from '../../text/index.js';
-import { isEqual } from '../merge.js';
 import { problem } from '../problems.js';
 import type { HostHealth, Survey } from '../survey.js';
 import type { LiveProblem } from '../types.js';
@@ -35,7 +35,7 @@ const noneSaved = (datacenter: string) => msg`this computer has saved none of ${
 
 /** Returns whether a note on what was not checked says only that this computer has no snapshot. */
 export const isLackOfSnapshots = ({ message, datacenter }: LiveProblem): boolean =>
-  isEqual(message.values.at(-1), noneSaved(datacenter));
+  deepEqual(message.values.at(-1), noneSaved(datacenter));
 
 /** A cluster that Raftyard does not manage may have backups of its own. */
 const noneHere = (datacenter: string, automatic: readonly unknown[] = []) =>

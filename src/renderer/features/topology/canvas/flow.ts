@@ -1,7 +1,8 @@
 /** Converts cards, areas and links to React Flow nodes and edges; unchanged items keep their identity. Pure. */
+
 import type { Edge, Node } from '@xyflow/react';
+import { deepEqual } from 'fast-equals';
 import type { DraftNode } from '../../../../shared/topology/index.js';
-import type { Fields } from '../../../../shared/topology/lenient.js';
 import type { Selected } from '../../../stores/ui.js';
 import { PAD, type PlacedArea, type PlacedNode } from './arrange.js';
 import { listAt } from './card/node-workloads.js';
@@ -182,15 +183,6 @@ function finderOf<T extends { readonly id: string }>(
   };
 }
 
-/** Compares plain data without allocating, since it runs for thousands of cards after each edit. */
-function isEqual(a: unknown, b: unknown): boolean {
-  if (a === b) return true;
-  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
-  for (const key in a) if (!isEqual((a as Fields)[key], (b as Fields)[key])) return false;
-  for (const key in b) if (!(key in a)) return false;
-  return true;
-}
-
 /** Returns the old list if the new one has the same items. */
 export const sameOr = <T>(before: readonly T[], made: readonly T[]): readonly T[] =>
   made.length === before.length && made.every((item, i) => item === before[i]) ? before : made;
@@ -203,7 +195,7 @@ export function keep<T extends { readonly id: string }>(
   const old = finderOf(before);
   const kept = made.map((item, index) => {
     const known = old(item.id, index);
-    return known !== undefined && isEqual(known, item) ? known : item;
+    return known !== undefined && deepEqual(known, item) ? known : item;
   });
   return sameOr(before, kept);
 }
