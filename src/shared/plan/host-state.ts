@@ -1,8 +1,10 @@
 /** What Raftyard records on a host. */
+
 import type { FileSettings } from '../desired/file-settings.js';
 import type { Message } from '../text/index.js';
 import type { SecurePart } from '../topology/index.js';
 import type { DnsHostState } from './capability-data/dns.js';
+import type { Operation } from './operation.js';
 
 export type FirewallKind = 'firewalld' | 'ufw' | 'nftables' | 'iptables' | 'none';
 
@@ -34,7 +36,7 @@ export interface HostState {
   readonly secretFiles?: readonly string[];
   /** IDs of services that Raftyard registered. */
   readonly services?: readonly string[];
-  /** Enabled parts of `secure`; if absent beside `secretFiles`: gossip, written before other parts existed. */
+  /** Enabled parts of `secure`. */
   readonly secured?: readonly SecurePart[];
   /** DNS changes that Raftyard made; absent if none. */
   readonly dns?: DnsHostState;
@@ -84,14 +86,17 @@ export interface PastRun {
   readonly at: string;
   /** `user@computer` */
   readonly who: string;
+  /** `apply` for everything but a destroy. */
   readonly kind: 'apply' | 'destroy';
+  readonly operation: Operation;
+  /** Empty for an operation without a plan. */
   readonly plan: string;
   /** Image of the document. */
   readonly image: string;
-  /** Titles of its most significant steps, in English. Earlier Raftyard versions record and read only this field. */
+  /** Titles of its most significant steps, in English. */
   readonly what: readonly string[];
   /** The same titles as translatable messages. */
-  readonly titles?: readonly Message[];
+  readonly titles: readonly Message[];
   /** Number of agents that it started or recreated; absent in older records. */
   readonly agents?: number;
   /** Absent while it runs, and for one that was killed. */

@@ -1,7 +1,7 @@
 /** The run history of a cluster: each run's user, time, plan and result. Contains no secrets. Pure. */
 
 import type { PastRun } from '../plan/facts.js';
-import { DIRECT_ACCESS, ON_AGENT, type Operation } from '../plan/operation.js';
+import { DIRECT_ACCESS, ON_AGENT } from '../plan/operation.js';
 import { changesHost, traitsOf } from '../plan/step-kinds.js';
 import type { Plan, Step } from '../plan/types.js';
 import type { PastUpgrade } from '../plan/upgrade.js';
@@ -9,12 +9,8 @@ import { english, isList, type Message, type MessageValue, msg } from '../text/m
 import { reaches, versionNamed } from '../values/index.js';
 import type { Rehearsal } from './rehearsal.js';
 
-/** A run as the history holds it. Its `kind` is `apply` for everything but a destroy, because earlier versions drop records of other kinds. */
+/** A run as the history holds it. */
 export interface RecordedRun extends PastRun {
-  /**
-   * The operation performed; absent in records that an earlier version wrote or rewrote. `plan` is empty for an operation without a plan.
-   */
-  readonly operation?: Operation;
   /** Kind of the step that describes the run best; absent if there is none, and in records of earlier versions. */
   readonly mainStep?: string;
   /** It has no result, and its process is known to have ended. Determined when the history is read, and never stored. */
@@ -46,16 +42,6 @@ export function endOf({ end, interrupted }: RecordedRun): Message {
   return interrupted ? msg`interrupted` : msg`no result recorded`;
 }
 
-/** Returns the operation of a run; earlier versions of Raftyard recorded only its kind. */
-export const operationOf = ({ operation, kind }: RecordedRun): Operation => operation ?? kind;
-
-/** What releases up to b22984ab stored instead of `deployment`. It does not follow the wording of today's plans. */
-const RELEASED_DEPLOYMENT = 'Deploy {0}: {1}';
-
-/** Returns whether a run created its cluster. */
-export const wasDeployment = ({ deployment, request }: NamedRun): boolean =>
-  deployment ?? request?.template === RELEASED_DEPLOYMENT;
-
 /** Returns the note for an incomplete history. */
 export const unreadNote = ({ unread }: History): Message =>
   msg`Could not reach ${unread}: runs recorded only there are missing.`;
@@ -68,7 +54,7 @@ const MAX_ON_AGENT = 15;
 const MAX_DIRECT = 15;
 const MAX_TITLES = 3;
 
-type Titles = Required<Pick<RecordedRun, 'what' | 'titles'>>;
+type Titles = Pick<RecordedRun, 'what' | 'titles'>;
 
 /** Returns the first few distinct titles in the form that a record holds them. */
 export function recordedTitles(titles: readonly Message[]): Titles {
@@ -164,9 +150,9 @@ export function withRun(runs: readonly RecordedRun[], run: RecordedRun): readonl
   return all.filter((one) => kept.has(one));
 }
 
-/** Ranks copies of one record: a host may have missed the end, and an earlier version of Raftyard drops newer fields when it rewrites one. */
-const completeness = ({ end, operation, request }: NamedRun): number =>
-  (end === undefined ? 0 : 3) + (operation === undefined ? 0 : 1) + (request === undefined ? 0 : 1);
+/** Ranks copies of one record: a host may have missed the end, and an earlier version of Raftyard may have dropped newer fields. */
+const completeness = ({ end, kind, operation, request }: NamedRun): number =>
+  (end === undefined ? 0 : 3) + (operation === kind ? 0 : 1) + (request === undefined ? 0 : 1);
 
 /** Merges the runs recorded on the hosts and on this computer, without duplicates, latest first. */
 export function mergedRuns(lists: readonly (readonly RecordedRun[])[]): readonly RecordedRun[] {

@@ -117,9 +117,10 @@ describe('history', () => {
       at: '2026-12-23T01:02:03Z',
       who: 'ann@laptop',
       kind: 'apply',
+      operation: 'apply',
       plan: 'abcdef0123456',
     } as const;
-    const runs = [{ ...run, image: topology.image, what: ['Recreate server node1'] }];
+    const runs = [{ ...run, image: topology.image, what: [], titles: [] }];
     const services = cluster({ history: async () => ({ runs, unread: ['docker03'] }) });
     const ran = await raftyard(['history', document], fakeIo(), services);
     expect(ran.stdout).toMatch(/^Dec 2[23], 2026, \d\d:\d2 +ann@laptop +apply +abcdef01 +no result recorded/);
@@ -129,7 +130,14 @@ describe('history', () => {
   });
 
   it('names the steps in the language of the command', async () => {
-    const run = { run: 'r', at: '2026-12-23T01:02:03Z', who: 'ann', kind: 'apply', plan: 'p' } as const;
+    const run = {
+      run: 'r',
+      at: '2026-12-23T01:02:03Z',
+      who: 'ann',
+      kind: 'apply',
+      operation: 'apply',
+      plan: 'p',
+    } as const;
     const what = ['Recreate server node1'];
     const titled = { ...run, image: topology.image, what, titles: [msg`Stop ${'node1'}`] };
     const services = cluster({ history: async () => ({ runs: [titled], unread: [] }) });

@@ -9,6 +9,7 @@ import type { HostConnection } from '../../../src/main/host/types.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { listSnapshots, readSnapshot, recordOf } from '../../../src/main/store/snapshots/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
+import type { NamedRun } from '../../../src/shared/run/history.js';
 import { temporaryFolder } from '../../support/temporary.js';
 import { FIXTURES } from '../plan/recorded.js';
 
@@ -44,9 +45,19 @@ export async function digestsIn(file: string): Promise<Record<string, string>> {
   return Object.fromEntries(entries.map(([name, value]) => [name, sha256Hex(value)]));
 }
 
+/** Returns a stored run as it is read. Releases up to b22984ab marked a deployment only by its title. */
+const asRead = (run: NamedRun): NamedRun => ({
+  ...(run.request?.template === 'Deploy {0}: {1}' && { deployment: true }),
+  ...run,
+});
+
 export function expectWholeState(text: string): void {
   const { state, runs, identity } = parseStateFile(Buffer.from(text).toString('base64'));
-  expect({ ...state, ...identity, history: runs }).toEqual(JSON.parse(text));
+  const stored = JSON.parse(text);
+  expect({ ...state, ...identity, history: runs }).toEqual({
+    ...stored,
+    history: stored.history.map(asRead),
+  });
 }
 
 export function expectWholeJournal(home: string, id: string, runs: number): void {
@@ -56,7 +67,7 @@ export function expectWholeJournal(home: string, id: string, runs: number): void
   const ended = entries.map((line) => JSON.parse(line)).filter(({ run }) => run?.end !== undefined);
   const journal = new Journal(join(home, 'journal'), id);
   expect(ended).toHaveLength(runs);
-  expect(journal.runs().filter(({ end }) => end !== undefined)).toEqual(ended.map(({ run }) => run));
+  expect(journal.runs().filter(({ end }) => end !== undefined)).toEqual(ended.map(({ run }) => asRead(run)));
   expect(journal.interrupted()).toBeNull();
 }
 

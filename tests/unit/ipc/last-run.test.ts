@@ -20,7 +20,9 @@ it('follows a cluster from deployment to removal', () => {
       kind: 'apply',
       plan: 'p',
       image: 'consul',
+      operation: 'apply',
       what: [],
+      titles: [],
       ...run,
       ...end,
     });
@@ -30,8 +32,8 @@ it('follows a cluster from deployment to removal', () => {
   expect(after({})).toBe('incomplete');
   expect(after({}, 'done')).toBe('applied');
   expect(after({ operation: 'restart' }, 'failed')).toBe('applied');
-  expect(after({ kind: 'destroy' }, 'failed')).toBe('incomplete');
-  expect(after({ kind: 'destroy' }, 'done')).toBe('destroyed');
+  expect(after({ kind: 'destroy', operation: 'destroy' }, 'failed')).toBe('incomplete');
+  expect(after({ kind: 'destroy', operation: 'destroy' }, 'done')).toBe('destroyed');
   expect(after({ operation: 'images' }, 'done')).toBe('destroyed');
   expect(after({}, 'done')).toBe('applied');
   expect(lastRunOf('another')).toBeUndefined();

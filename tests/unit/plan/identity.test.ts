@@ -78,6 +78,7 @@ describe('rewording every message', () => {
       kind: 'apply',
       plan: '',
       image: '',
+      operation: 'apply',
       what: [],
       titles: [msg`An earlier title`],
       request: msg`Reconfigure ${'node1'}`,

@@ -15,7 +15,7 @@ const topology = threeServers({ dailySnapshots: 7 });
 const bare = bareFacts(topology);
 const lineage = { id: 'one', follows: [], name: 'shop', updated: '2026', servers: serverAddresses(topology) };
 const run = (kind: PastRun['kind'], result: 'done' | 'partial'): PastRun => ({
-  ...{ run: kind, at: '', who: '', kind, plan: '', image: '', what: [] },
+  ...{ run: kind, at: '', who: '', kind, plan: '', image: '', operation: kind, what: [], titles: [] },
   end: { at: '', result, changed: 1 },
 });
 const archive = (day: number, change: Partial<FolderArchive> = {}): FolderArchive => ({

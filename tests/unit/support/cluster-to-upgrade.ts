@@ -44,7 +44,9 @@ const RUNS: readonly PastRun[] = ['1.8.7', '1.6.10'].map((version, index) => ({
   kind: 'apply',
   plan: version,
   image: `hashicorp/consul:${version}`,
+  operation: 'apply',
   what: [],
+  titles: [],
   agents: 3,
   end: { at: `2026-01-0${2 - index}T10:04:30Z`, result: 'done', changed: 3 },
 }));

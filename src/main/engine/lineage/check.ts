@@ -20,7 +20,7 @@ import {
 } from '../../../shared/plan/lineage/unreachable.js';
 import { serverSide } from '../../../shared/plan/server-side.js';
 import type { Plan } from '../../../shared/plan/types.js';
-import { operationOf, type RecordedRun } from '../../../shared/run/history.js';
+import type { RecordedRun } from '../../../shared/run/history.js';
 import { hostOf } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { withHost } from '../../host/with-host.js';
@@ -154,7 +154,7 @@ export async function checkRevision(
   const lineage = continued ?? newLineage(inspection);
   const seen = records.seen(lineage.id);
   const current = await currentRevision(inspection, lineage.id, seen, context);
-  const appliedBefore = runs.some((run) => operationOf(run) === 'apply' && run.end?.result === 'done');
+  const appliedBefore = runs.some((run) => run.operation === 'apply' && run.end?.result === 'done');
   const standing: Standing =
     current === undefined
       ? { kind: 'current' }

@@ -37,7 +37,7 @@ export class RunRecord implements RunHistory {
     private readonly work?: WorkRecords,
   ) {
     const { topology, context } = site;
-    const { operation, kind = 'apply', plan = '', title, hosts = [] } = entry ?? {};
+    const { kind = 'apply', operation = kind, plan = '', title, hosts = [] } = entry ?? {};
     this.journal = new Journal(context.journalDir, topology.id);
     this.#site = site;
     this.#locks = locks;
@@ -48,7 +48,7 @@ export class RunRecord implements RunHistory {
       at: new Date().toISOString(),
       who: context.holder,
       kind,
-      ...(operation && { operation }),
+      operation,
       plan,
       // A document without hosts names no image, and may get its hosts later.
       image: topology.connection === undefined ? topology.image : '',

@@ -99,6 +99,12 @@ const identity = z.object({
   changedBy: markSchema.optional().catch(undefined),
 });
 
+/** The oldest states have no `secured`, because gossip was the only part. */
+function withSecuredParts<State extends Pick<HostState, 'secured' | 'secretFiles'>>(state: State): State {
+  const hasOnlyGossip = state.secured === undefined && (state.secretFiles ?? []).length > 0;
+  return hasOnlyGossip ? { ...state, secured: ['gossip'] } : state;
+}
+
 /** Parses the state file as the preflight's script returns it; `state` is undefined if it is absent or invalid. */
 export function parseStateFile(
   base64: string | undefined,
@@ -117,7 +123,7 @@ export function parseStateFile(
     ...found
   } = contentOf(Buffer.from(base64 ?? '', 'base64'));
   const { lineage, revision, changedBy } = identity.parse({ lineage: own, revision: mark, changedBy: by });
-  const state = hostState.safeParse(found).data;
+  const state = hostState.transform(withSecuredParts).safeParse(found).data;
   return {
     state: state && withUnwrittenFiles(state, replaced, files),
     runs: parseRuns(history),

@@ -1,5 +1,5 @@
 import type { Operation } from '../../../shared/plan/operation.js';
-import { endOf, type NamedRun, operationOf } from '../../../shared/run/history.js';
+import { endOf, type NamedRun } from '../../../shared/run/history.js';
 import { changesIn, dateTimeText, durationText, msg } from '../../../shared/text/index.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { Dot } from '../../ui/parts.js';
@@ -46,8 +46,7 @@ const TITLED: ReadonlySet<Operation> = new Set([
 /** Shows what a run did, who started it, and its result. */
 export function RunRow({ past }: { readonly past: NamedRun }) {
   const say = useSay();
-  const { at, who, plan, image, what, titles = what, request, end } = past;
-  const operation = operationOf(past);
+  const { at, who, plan, image, operation, titles, request, end } = past;
   const details = (request === undefined ? titles : [request]).map(say).join(' · ');
   const facts = [
     say(endOf(past)),

@@ -58,8 +58,7 @@ export function fileNeeds(input: HostInput): FileNeed[] {
 }
 
 /** Returns the parts of `secure` that a host's state records as enabled. */
-export const securedParts = (state: HostState | undefined): readonly SecurePart[] =>
-  state?.secured ?? ((state?.secretFiles ?? []).length > 0 ? ['gossip'] : []);
+export const securedParts = (state: HostState | undefined): readonly SecurePart[] => state?.secured ?? [];
 
 /** Returns the services files to be removed: ours until they are gone. */
 function formerServices({ node, facts }: HostInput): HostState['files'] {

@@ -23,10 +23,8 @@ import {
   endOf,
   mergedRuns,
   type NamedRun,
-  operationOf,
   progressAfter,
   type RecordedRun,
-  wasDeployment,
   withRun,
 } from '../../../../src/shared/run/history.js';
 import type { PlannedRestore, Restored } from '../../../../src/shared/snapshots/index.js';
@@ -47,6 +45,8 @@ const released = {
   image: 'consul',
   what: [],
 } as const;
+const applied = { ...released, operation: 'apply', titles: [] } as const;
+const isDeployment = (stored: object): boolean => parseRuns([stored]).some((run: NamedRun) => run.deployment);
 
 const applying = planOperation(topology, 'apply', define(topology, { options: {} }), {
   plan: async () => ({ plan, needsConfirmation: true }),
@@ -78,13 +78,12 @@ it.each([
     mergedRuns([record.journal.runs()]).map(({ request = msg`` }: NamedRun) => english(request)),
   ).toEqual([title]);
   const [stored] = mergedRuns([record.journal.runs()]);
-  const reworded = stored && { ...stored, request: msg`Other words` };
-  expect(reworded && wasDeployment(reworded)).toBe(result === 'done');
+  expect(isDeployment({ ...stored, request: msg`Other words` })).toBe(result === 'done');
 });
 
 it('recognizes the deployment that a release recorded', () => {
-  const released = (template: string) => ({ request: { template, values: [] } }) as unknown as NamedRun;
-  expect(['Deploy {0}: {1}', 'Destroy {0}'].map(released).map(wasDeployment)).toEqual([true, false]);
+  const titled = (template: string) => ({ ...released, request: { template, values: [] } });
+  expect(['Deploy {0}: {1}', 'Destroy {0}'].map(titled).map(isDeployment)).toEqual([true, false]);
 });
 
 it('lists only completed steps, also for a run that is killed', async () => {
@@ -127,18 +126,21 @@ it('calls an apply that changes the version of Consul an upgrade', () => {
 
 it('reads records of earlier and later versions, and prefers the copy that names its operation', () => {
   const runs = parseRuns([released, { ...released, kind: 'destroy' }, { ...released, operation: 'unknown' }]);
-  expect(runs.map(operationOf)).toEqual(['apply', 'destroy', 'apply']);
-  expect(runs[0]).toStrictEqual(released);
-  expect(mergedRuns([[{ ...released, operation: 'restore' }], [released]]).map(operationOf)).toEqual([
-    'restore',
+  expect(runs.map(({ operation }) => operation)).toEqual(['apply', 'destroy', 'apply']);
+  expect(runs[0]).toStrictEqual(applied);
+  expect(parseRuns([{ ...released, what: ['Start node1'] }])[0]?.titles.map(english)).toEqual([
+    'Start node1',
+  ]);
+  expect(mergedRuns([[{ ...applied, operation: 'restore' }], parseRuns([released])])).toMatchObject([
+    { operation: 'restore' },
   ]);
 });
 
 it('keeps an apply on a host however often maintenance mode is changed', () => {
-  let runs: readonly RecordedRun[] = [released];
+  let runs: readonly RecordedRun[] = [applied];
   for (let n = 0; n < 50; n += 1)
-    runs = withRun(runs, { ...released, run: `m${n}`, operation: 'maintenance' });
-  expect([runs[0], runs.length, runs.at(-1)?.run]).toEqual([released, 16, 'm49']);
+    runs = withRun(runs, { ...applied, run: `m${n}`, operation: 'maintenance' });
+  expect([runs[0], runs.length, runs.at(-1)?.run]).toEqual([applied, 16, 'm49']);
 });
 
 it.each([

@@ -21,7 +21,9 @@ const runAt = (at: string, more: Partial<PastRun> = {}): PastRun => ({
   kind: 'apply',
   plan: 'p1',
   image: 'hashicorp/consul:1.20.1',
+  operation: 'apply',
   what: [],
+  titles: [],
   ...more,
 });
 const end = { at: 'later', result: 'done', changed: 3 } as const;
@@ -63,8 +65,9 @@ describe('the history on a host', () => {
     const { files, connection } = hostWith(null);
     await amendState(Promise.resolve(connection), 'state', runAt('1'));
     expect(files.state).toBeNull();
-    const titles = '"titles":[{"template":"{0}","values":[null]}]';
-    const odd = JSON.stringify({ history: [runAt('1')] }).replace('"what"', `${titles},"what"`);
+    const odd = JSON.stringify({
+      history: [{ ...runAt('1'), titles: [{ template: '{0}', values: [null] }] }],
+    });
     for (const nonsense of ['{"history":[1,{"run":2},null]}', 'no JSON', '[]', odd])
       expect(await readRuns(hostWith(nonsense).connection, 'state')).toEqual([]);
   });

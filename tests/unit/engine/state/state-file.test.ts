@@ -1,7 +1,13 @@
 import { expect, it } from 'vitest';
-import { readRuns, readState, writeState } from '../../../../src/main/engine/state/state-file.js';
+import {
+  parseStateFile,
+  readRuns,
+  readState,
+  writeState,
+} from '../../../../src/main/engine/state/state-file.js';
 import type { HostConnection } from '../../../../src/main/host/types.js';
-import type { PastRun } from '../../../../src/shared/plan/facts.js';
+import type { PastRun, ReachableFacts } from '../../../../src/shared/plan/facts.js';
+import { recordedCluster } from '../../plan/recorded.js';
 
 const runOf = (plan: string): PastRun => ({
   run: plan,
@@ -10,7 +16,9 @@ const runOf = (plan: string): PastRun => ({
   kind: 'apply',
   plan,
   image: 'hashicorp/consul:1.20.1',
+  operation: 'apply',
   what: [],
+  titles: [],
 });
 
 it('keeps the history and the time of the first record when a plan rewrites the state', async () => {
@@ -44,4 +52,11 @@ it('keeps the history and the time of the first record when a plan rewrites the 
     lastPlan: 'p2',
   });
   expect((await readRuns(connection, 'state')).map(({ plan }) => plan)).toEqual(['p1', 'p2']);
+});
+
+it('takes secret files without the list of secured parts for gossip encryption', () => {
+  const { facts } = recordedCluster('gossip');
+  const { secured: _secured, ...stored } = (facts['docker01'] as ReachableFacts).workdir.state ?? {};
+  const read = parseStateFile(Buffer.from(JSON.stringify(stored)).toString('base64'));
+  expect(read.state?.secured).toEqual(['gossip']);
 });

@@ -82,7 +82,16 @@ it('merges the logs of all nodes by time, and names the one that is missing', as
 });
 
 it('keeps other runs in the history however often a script writes', () => {
-  const past = { at: '1', who: 'ann', kind: 'apply', plan: '', image: 'consul', what: [] } as const;
+  const past = {
+    at: '1',
+    who: 'ann',
+    kind: 'apply',
+    plan: '',
+    image: 'consul',
+    operation: 'apply',
+    what: [],
+    titles: [],
+  } as const;
   const others: readonly RecordedRun[] = [
     { ...past, run: 'apply' },
     { ...past, run: 'restart', operation: 'restart' },

@@ -2,7 +2,6 @@
 import { basename, dirname, join } from 'node:path';
 import { RaftyardError } from '../../../../shared/errors.js';
 import type { RunningServer, SnapshotSource } from '../../../../shared/plan/snapshot-source.js';
-import { operationOf } from '../../../../shared/run/history.js';
 import type { SnapshotReason } from '../../../../shared/snapshots/label.js';
 import { english, type Message, msg, suggest } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
@@ -32,7 +31,7 @@ function divergedPath({ id, name }: Topology, { node, datacenter }: RunningServe
 }
 
 function reasonOf({ run }: StepContext, source: SnapshotSource | undefined): SnapshotReason {
-  const operation = operationOf(run);
+  const { operation } = run;
   if (
     operation === 'destroy' ||
     operation === 'recovery' ||

@@ -4,7 +4,7 @@ import { statePath } from '../../../../shared/desired/paths.js';
 import { type HistoryEvidence, MAX_EVENTS } from '../../../../shared/doctor/history/evidence.js';
 import { DIRECT_ACCESS } from '../../../../shared/plan/operation.js';
 import { visibleIn } from '../../../../shared/reading.js';
-import { mergedRuns, operationOf, wasDeployment } from '../../../../shared/run/history.js';
+import { mergedRuns, type NamedRun } from '../../../../shared/run/history.js';
 import { attempt } from '../../../consul/reading.js';
 import { Journal } from '../../../engine/state/journal.js';
 import { readRuns } from '../../../engine/state/state-file.js';
@@ -45,12 +45,12 @@ export async function readOwnRuns(
       : [topology.id];
   const here = [...new Set(ids)].map((id) => new Journal(journalDirectory(), id).runs());
   const runs = mergedRuns([...onHosts.map((own) => own ?? []), ...here])
-    .map((run) => ({
+    .map((run: NamedRun) => ({
       first: Date.parse(run.at),
       ...(run.end && Date.parse(run.end.at) > 0 && { last: Date.parse(run.end.at) }),
-      operation: operationOf(run),
+      operation: run.operation,
       who: run.who,
-      ...(wasDeployment(run) && { deployment: true }),
+      ...(run.deployment && { deployment: true }),
     }))
     .filter(
       ({ first, last = first, operation }) => first > 0 && last >= since && !HARMLESS.includes(operation),

@@ -1,10 +1,4 @@
-import {
-  endOf,
-  type NamedRun,
-  operationOf,
-  type RecordedRun,
-  unreadNote,
-} from '../../../../shared/run/history.js';
+import { endOf, type NamedRun, type RecordedRun, unreadNote } from '../../../../shared/run/history.js';
 import { verdictOf } from '../../../../shared/run/rehearsal.js';
 import { changesIn, dateTimeText, msg, type Text } from '../../../../shared/text/index.js';
 import type { App } from '../../../cli/app.js';
@@ -27,12 +21,12 @@ export async function history(app: App, file: string): Promise<number> {
   else if (runs.length === 0) app.notify(msg`No history for ${topology.name}.`);
   else {
     const rows = runs.map((run: NamedRun) => {
-      const { at, who, plan, image, what, titles = what, end } = run;
+      const { at, who, plan, image, titles, end } = run;
       const changed: Text = end === undefined || plan === '' ? '' : changesIn(end.changed);
       return [
         dateTimeText(at, app.language),
         who,
-        operationOf(run),
+        run.operation,
         plan.slice(0, 8),
         say(endOf(run)),
         say(changed),
