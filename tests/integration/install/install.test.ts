@@ -17,10 +17,10 @@ const FROM_NPM = /^npm_(config_(ignore_scripts|loglevel|(local_|global_)?prefix|
 
 type Run = (cwd: string, program: string, ...args: string[]) => Promise<string>;
 
-/** Returns a function that runs programs with this Node and its npm first in PATH. */
-function withNode(node: string): Run {
+/** Returns a function that runs programs with this Node and this npm first in PATH. @param npm default: the one beside Node */
+function withNode(node: string, npm = node): Run {
   const inherited = Object.entries(process.env).filter(([name]) => !FROM_NPM.test(name));
-  const PATH = `${dirname(node)}${delimiter}${process.env['PATH']}`;
+  const PATH = [dirname(npm), dirname(node), process.env['PATH']].join(delimiter);
   const env = {
     ...Object.fromEntries(inherited),
     PATH,
@@ -61,15 +61,16 @@ async function pack(run: Run, { reuse }: { readonly reuse: boolean }): Promise<s
   return join(clone, readdirSync(clone).find((name) => name.endsWith('.tgz')) ?? 'no package');
 }
 
-/** Installs from a package file or URL; returns the command and the package's directory. */
+/** Installs from a package file, or from a URL as docs/install.md does; returns the command and the package's directory. */
 async function install(run: Run, source: string, place: 'globally' | 'into a project') {
   const folder = temporaryFolder('raftyard-installed-');
+  const from = source === GIT_URL ? ['--allow-git=root', source] : [source];
   if (place === 'globally') {
-    await run(folder, 'npm', 'install', '--global', '--prefix', folder, source);
+    await run(folder, 'npm', 'install', '--global', '--prefix', folder, ...from);
     return { command: join(folder, 'bin/raftyard'), directory: join(folder, 'lib/node_modules/raftyard') };
   }
   writeFileSync(join(folder, 'package.json'), '{}');
-  await run(folder, 'npm', 'install', source);
+  await run(folder, 'npm', 'install', ...from);
   expect(readdirSync(join(folder, 'node_modules')).filter((name) => !name.startsWith('.'))).toEqual([
     'raftyard',
   ]);
@@ -124,13 +125,22 @@ more.it(
   INSTALL_MS,
 );
 
-for (const major of [20, 22, 24])
-  more.describe(`on Node ${major}`, () => {
+/** Installs a major version of npm that no Node includes yet; returns its command. */
+async function npmCommand(major: number): Promise<string> {
+  const prefix = temporaryFolder('raftyard-npm-');
+  await run(prefix, 'npm', 'install', '--global', '--prefix', prefix, `npm@${major}`);
+  return join(prefix, 'bin/npm');
+}
+
+for (const { major, npm } of [{ major: 20 }, { major: 22 }, { major: 24 }, { major: 24, npm: 12 }])
+  more.describe(`on Node ${major} with ${npm === undefined ? 'its own npm' : `npm ${npm}`}`, () => {
     let run: Run;
     let file: Promise<string> | undefined;
     beforeAll(async () => {
-      run = withNode(await condaFile(`nodejs=${major}`, 'bin/node'));
+      const node = await condaFile(`nodejs=${major}`, 'bin/node');
+      run = npm === undefined ? withNode(node) : withNode(node, await npmCommand(npm));
       expect(await run('.', 'node', '--version')).toMatch(`v${major}.`);
+      if (npm !== undefined) expect(await run('.', 'npm', '--version')).toMatch(new RegExp(`^${npm}\\.`));
     });
     for (const place of ['globally', 'into a project'] as const) {
       it(
