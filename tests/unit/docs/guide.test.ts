@@ -9,6 +9,8 @@ import { commandsIn, hints, manualPages, unknownIn } from './mentions.js';
 
 const LANGUAGES = ['en', 'zh'] as const;
 const PAGES = readdirSync('docs/guide/en');
+/** No screen of the app would explain these pages. */
+const WITHOUT_PICTURES = ['internet.md', 'production.md', 'recipes.md', 'team.md'];
 const read = (language: string, page: string): string =>
   readFileSync(join('docs/guide', language, page), 'utf8');
 const all = (text: string, pattern: RegExp): string[] =>
@@ -50,8 +52,7 @@ it.each(PAGES)('%s has the same sections and pictures in both languages', (page)
   const shape = (language: string): string[] =>
     all(read(language, page), new RegExp(`(^#+ |[\\w-]+(?=\\.${language}\\.png))`, 'gm'));
   expect(shape('zh')).toEqual(shape('en'));
-  // The page on the internet has no step in the app.
-  expect(pictures(read('en', page)).length > 0).toBe(page !== 'internet.md');
+  expect(pictures(read('en', page)).length > 0).toBe(!WITHOUT_PICTURES.includes(page));
 });
 
 it('has the examples that the tests run in both languages', () => {
