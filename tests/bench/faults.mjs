@@ -5,6 +5,10 @@
  * containers. A seed repeats the faults, though not their timing. Exit code 1 for a ghost or a missing service; the hosts are then kept.
  *
  * With `--events all` or `--events NAME,…`, it measures what applications notice of single events instead; events/main.ts has the options.
+ *
+ * Copy the rows of its table to docs/benchmarks.md or, if they lack Swarm, to `docs/benchmark-results.json`. The command needs root, gcc and
+ * musl-gcc, and exits with 1 if an event misses a goal. The goals assume Consul 1.16 and a current CoreDNS; without a registry, put that
+ * `coredns` in `PATH`.
  */
 import { createHash, randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
