@@ -6,24 +6,24 @@ import { expect, it } from 'vitest';
 const PARTS = [
   {
     name: 'the path of a newcomer',
-    budget: 6_100,
+    budget: 6_225,
     paths: /^(README|docs\/install|docs\/guide\/en\/(first-cluster|containers|concepts|production))\.md$/,
   },
-  { name: 'the tasks', budget: 13_575, paths: /^docs\/guide\// },
+  { name: 'the tasks', budget: 13_275, paths: /^docs\/guide\// },
   {
     name: 'the generated reference',
-    budget: 21_775,
+    budget: 20_900,
     paths: /^docs\/reference\/(cli|codes|consul-versions|document|licences)\.md$/,
   },
-  { name: 'the evidence', budget: 2_450, paths: /^docs\/(benchmarks|compatibility)\.md$/ },
-  { name: 'the changelog', budget: 250, paths: /^CHANGELOG\.md$/ },
-  { name: 'the page on updating', budget: 2_225, paths: /^docs\/updating\.md$/ },
+  { name: 'the evidence', budget: 2_425, paths: /^docs\/(benchmarks|compatibility)\.md$/ },
+  { name: 'the changelog', budget: 300, paths: /^CHANGELOG\.md$/ },
+  { name: 'the page on updating', budget: 1_025, paths: /^docs\/updating\.md$/ },
   {
     name: 'the pages for contributors',
-    budget: 13_725,
+    budget: 13_400,
     paths: /^(CONTRIBUTING\.md$|docs\/(design|development)\/)/,
   },
-  { name: 'the written reference', budget: 31_775, paths: /./ },
+  { name: 'the written reference', budget: 32_450, paths: /./ },
 ];
 
 const pages = [
@@ -40,4 +40,8 @@ it.each(PARTS)('keeps $name within $budget words', (part) => {
   const own = pages.filter((page) => PARTS.find(({ paths }) => paths.test(page)) === part);
   expect(own).not.toEqual([]);
   expect(own.reduce((sum, page) => sum + wordsIn(page), 0)).toBeLessThanOrEqual(part.budget);
+});
+
+it('gives the whole manual at most 90,000 words', () => {
+  expect(PARTS.reduce((sum, { budget }) => sum + budget, 0)).toBeLessThanOrEqual(90_000);
 });
