@@ -143,9 +143,9 @@ function commandSections(program, groups) {
   );
   const sharedName = ({ long, description }) => {
     if (long === '--json')
-      return description === shared.get('--json').description ? [] : '`--json` (prints one event per line)';
+      return description === shared.get('--json').description ? [] : '`--json` ([events](#json-output))';
     const family = /^(--vault|--kit-passphrase)/.exec(long)?.[1];
-    return family === undefined ? code(long) : `the ${code(`${family}*`)} options`;
+    return code(family === undefined ? long : `${family}*`);
   };
   const entry = (command) => {
     const names = [...new Set(optionsOf(command).filter(isShared).flatMap(sharedName))];
@@ -158,9 +158,7 @@ function commandSections(program, groups) {
         .map(
           (option) => `- ${code(option.flags)}${option.mandatory ? ' (required)' : ''}: ${describe(option)}`,
         ),
-      ...(names.length === 0
-        ? []
-        : [`- This command also takes these [shared options](#shared-options): ${names.join(', ')}`]),
+      ...(names.length === 0 ? [] : [`- [Shared options](#shared-options): ${names.join(', ')}`]),
     ];
     const usage = help.commandUsage(command).replace('raftyard ', '').replace(' [options]', '');
     return [`**${code(usage)}**: ${help.commandDescription(command)}.`, items.join('\n')].join('\n\n').trim();

@@ -8,6 +8,9 @@ const SCHEMA = 'docs/reference/document.schema.json';
 /** A table in the page. Its marker names the list whose entries it describes, or `document`. */
 const TABLE = /(<!-- keys: (\S+) -->\n)[\s\S]*?(<!-- end keys -->)/g;
 
+/** Mappings whose keys the table lists under another one. */
+const SAME_KEYS = { 'keptSecurity.clients': 'keptSecurity.servers' };
+
 const TYPES = { string: 'text', integer: 'integer', boolean: 'boolean', array: 'list', object: 'mapping' };
 
 const code = (value) => `\`${Array.isArray(value) ? `[${value.join(', ')}]` : value}\``;
@@ -54,16 +57,17 @@ function rowsOf({ properties, required = [] }, lists, described, prefix = '') {
     const isRepeated = described.has(`${names} ${description}`);
     described.add(`${names} ${description}`);
     if (isRepeated && prefix !== '') continue;
+    const twin = SAME_KEYS[prefix + name];
     rows.push([
       names,
       valuesOf(key),
       required.includes(name) ? 'required' : fallback,
       effectOf(key),
-      description,
+      twin === undefined ? description : `${description} It has the keys of ${code(twin)}.`,
     ]);
     if (key.items?.properties !== undefined && !isRepeated) lists.set(name, key.items);
     // A service's `check` has the keys of an entry of `checks`.
-    if (key.properties !== undefined && name !== 'check')
+    if (key.properties !== undefined && name !== 'check' && twin === undefined)
       rows.push(...rowsOf(key, lists, described, `${prefix}${name}.`));
   }
   return rows;
