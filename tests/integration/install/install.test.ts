@@ -126,7 +126,7 @@ more.it(
 );
 
 /** Installs a major version of npm that no Node includes yet; returns its command. */
-async function npmCommand(major: number): Promise<string> {
+async function npmCommand(run: Run, major: number): Promise<string> {
   const prefix = temporaryFolder('raftyard-npm-');
   await run(prefix, 'npm', 'install', '--global', '--prefix', prefix, `npm@${major}`);
   return join(prefix, 'bin/npm');
@@ -138,7 +138,8 @@ for (const { major, npm } of [{ major: 20 }, { major: 22 }, { major: 24 }, { maj
     let file: Promise<string> | undefined;
     beforeAll(async () => {
       const node = await condaFile(`nodejs=${major}`, 'bin/node');
-      run = npm === undefined ? withNode(node) : withNode(node, await npmCommand(npm));
+      run = withNode(node);
+      if (npm !== undefined) run = withNode(node, await npmCommand(run, npm));
       expect(await run('.', 'node', '--version')).toMatch(`v${major}.`);
       if (npm !== undefined) expect(await run('.', 'npm', '--version')).toMatch(new RegExp(`^${npm}\\.`));
     });
