@@ -1,5 +1,5 @@
 /** Reads topology documents for commands, and writes output files, overwriting only on request. */
-import { readFile } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
 import { readTopology } from '../../shared/topology/index.js';
@@ -32,8 +32,13 @@ export const alreadyExists = (file: string): RaftyardError =>
 /** Writes a new file; an existing one with the same content is accepted. @throws RaftyardError conflict if it has other content, io */
 export async function writeNew(file: string, content: string, force: boolean, mode = 0o644): Promise<void> {
   try {
-    const old = force ? null : await readFile(file, 'utf8').catch(absent);
-    if (old !== null && old !== content) throw alreadyExists(file);
+    const old = force ? null : await stat(file).catch(absent);
+    // A file of another size is not read, because it may be huge.
+    if (
+      old !== null &&
+      (old.size !== Buffer.byteLength(content) || (await readFile(file, 'utf8')) !== content)
+    )
+      throw alreadyExists(file);
     await writeFileAtomic(file, content, mode);
   } catch (error) {
     throw fileError(`${file} cannot be written`, error);

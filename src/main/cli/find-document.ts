@@ -1,16 +1,16 @@
 /** Finds the document of a command that names none. */
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { RaftyardError } from '../../shared/errors.js';
 import { type Message, msg } from '../../shared/text/index.js';
+import { decodeLeniently, FILE_KINDS } from '../../shared/user-files.js';
 import { fileError } from '../store/file-error.js';
+import { readBytesSync } from '../store/input-file.js';
 import type { Io } from './io.js';
 import type { Style } from './print/style.js';
 
 /** The key with the format's version, in YAML or JSON. */
 const VERSION_KEY = /(^|[\s{,])["']?raftyard["']?\s*:/;
-/** Larger files, such as snapshots, are not searched for it. */
-const MAX_SEARCHED = 16 * 1024 * 1024;
 
 export const hasDocumentExtension = (name: string): boolean => /\.raftyard$/i.test(name);
 
@@ -26,7 +26,7 @@ export function namesDocument(word: string): boolean {
     const found = statSync(word);
     // A pipe can be read only once.
     if (!found.isFile()) return !found.isDirectory();
-    return found.size <= MAX_SEARCHED && VERSION_KEY.test(readFileSync(word, 'utf8'));
+    return VERSION_KEY.test(decodeLeniently(readBytesSync(word, FILE_KINDS.document)));
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'EACCES';
   }

@@ -1,12 +1,13 @@
 /** Obtains passphrases of vaults, secrets files and recovery kits: from a file, a file descriptor, a command or a prompt. */
-import { closeSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Message, msg, type Text } from '../../shared/text/index.js';
+import { FILE_KINDS } from '../../shared/user-files.js';
 import type { SecretOptions } from '../engine/types.js';
 import { fileError } from '../store/file-error.js';
+import { readBytesSync } from '../store/input-file.js';
 import { raftyardHome } from '../store/paths.js';
 import { NoPassphrase } from '../store/secrets/no-passphrase.js';
-import { readPassphrase, withoutLineEnd } from '../store/secrets/passphrase-file.js';
+import { type Passphrase, passphraseIn, readPassphrase } from '../store/secrets/passphrase-file.js';
 
 export interface VaultOptions {
   readonly vault?: string;
@@ -41,11 +42,10 @@ export const hasVaultPassphrase = (options: VaultOptions): boolean =>
   (options.vaultPassphraseFile ?? options.vaultPassphraseFd ?? options.vaultPassphraseCommand) !== undefined;
 
 /** Reads a passphrase from a file descriptor. @throws RaftyardError io */
-function readDescriptor(fd: number): string {
+function readDescriptor(fd: number): Passphrase {
   try {
-    const text = readFileSync(fd, 'utf8');
-    closeSync(fd);
-    return withoutLineEnd(text);
+    const name = `/dev/fd/${fd}`;
+    return passphraseIn(name, readBytesSync(name, FILE_KINDS.passphrase, fd));
   } catch (error) {
     throw fileError(msg`cannot read file descriptor ${fd}`, error);
   }
@@ -92,8 +92,8 @@ export function passphrases(options: VaultOptions, terminal: Terminal): SecretOp
   };
   const newShared: Source = { file: options.newPassphraseFile, hint: msg`Use --new-passphrase-file.` };
   // A descriptor can be read only once, and a password manager should ask only once.
-  const supplied = new Map<Source, Promise<string>>();
-  const supply = async ({ file = '', fd, command }: Source): Promise<string> => {
+  const supplied = new Map<Source, Promise<Passphrase>>();
+  const supply = async ({ file = '', fd, command }: Source): Promise<Passphrase> => {
     if (command === undefined) return fd === undefined ? readPassphrase(file) : readDescriptor(fd);
     const { passphraseFrom } = await import('./passphrase-command.js');
     return await passphraseFrom(command, terminal.interactive, terminal.signal);

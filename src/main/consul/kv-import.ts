@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import { RaftyardError } from '../../shared/errors.js';
 import type { KeyContent } from '../../shared/live/index.js';
 import { type Message, msg, nameList } from '../../shared/text/index.js';
+import { refuseCostlyJson } from '../../shared/user-files.js';
 import { integers, parseJson } from './schemas.js';
 
 const MAX_FLAGS = 2n ** 64n - 1n;
@@ -13,27 +14,9 @@ const unreadable = (problem: Message): RaftyardError =>
     hint: msg`The file must be a JSON list of entries with a key and a base64 value, as Consul exports it. Nothing was imported.`,
   });
 
-/** Windows PowerShell redirects output as UTF-16. Consul replaces invalid bytes, which garbles the names in a GBK or Latin-1 file. */
-function decode(bytes: Uint8Array): string {
-  const mark = Buffer.from(bytes.subarray(0, 2)).toString('hex');
-  const encoding = mark === 'fffe' ? 'utf-16le' : mark === 'feff' ? 'utf-16be' : 'utf-8';
-  try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch {
-    const [valid = ''] = new TextDecoder(encoding).decode(bytes).split('\ufffd', 1);
-    throw new RaftyardError(
-      'usage',
-      msg`the file is not valid ${encoding.toUpperCase()} at line ${valid.split('\n').length}`,
-      {
-        hint: msg`Save it as UTF-8. Nothing was imported.`,
-      },
-    );
-  }
-}
-
 /** Returns the line of a syntax error. V8 gives no position for an unexpected token; it quotes the text, which can be a secret. */
 function lineOf(text: string, { message }: SyntaxError): number {
-  const token = /\s+|"[^"\\\n]*(?:\\.[^"\\\n]*)*"|-?\d[\d.eE+-]*|true|false|null|[[\]{}:]|,(?!\s*[\]}])/y;
+  const token = /\s+|"[^\n]*?(?<!\\)(?:\\\\)*"|-?\d[\d.eE+-]*|true|false|null|[[\]{}:]|,(?!\s*[\]}])/y;
   let valid = 0;
   while (token.test(text)) valid = token.lastIndex;
   const reported = Number(/ JSON at position (\d+)/.exec(message)?.[1] ?? valid);
@@ -90,14 +73,18 @@ function readEntry(entry: unknown, position: number): KeyContent & Record<'key' 
  * Returns the keys of a file. Of entries with the same name the later one wins, as in Consul.
  * @throws RaftyardError usage, which names the first entry that cannot be read, or two names that would become one
  */
-export function importedKeys(bytes: Uint8Array): {
+export function importedKeys(
+  file: string,
+  text: string,
+): {
   readonly keys: ReadonlyMap<string, KeyContent>;
   readonly warnings: readonly Message[];
 } {
+  refuseCostlyJson(file, text);
   const keys = new Map<string, KeyContent>();
   const names = new Map<string, string>();
   const repeated = new Set<string>();
-  for (const [index, entry] of entriesOf(decode(bytes)).entries()) {
+  for (const [index, entry] of entriesOf(text).entries()) {
     const { key, written, ...content } = readEntry(entry, index + 1);
     const earlier = names.get(key);
     // Garbled names that are equal may once have been different.

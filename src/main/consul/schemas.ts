@@ -3,6 +3,7 @@
  * version is rejected, never completed with defaults. `/v1/agent/self` is read in self.ts.
  */
 import { z } from 'zod';
+import { JSON_STRING } from '../../shared/user-files.js';
 import { isClaimId, withoutClaims } from '../../shared/values/claims.js';
 import { measuredMs } from '../../shared/values/index.js';
 import { versionOf } from './fields.js';
@@ -10,7 +11,7 @@ import { instanceOf, portsAnswer } from './service-instance.js';
 import { isTrialId } from './trial.js';
 
 /** Strings are skipped; numbers with a fraction or an exponent need no exact digits. */
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
+const STRING_OR_NUMBER = new RegExp(String.raw`${JSON_STRING.source}|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?`, 'gs');
 const LONG = /\d{16}/;
 
 /**

@@ -1,10 +1,12 @@
 /** Reads Raftyard's own small JSON files and validates them with a schema. */
-import { existsSync, readFileSync, renameSync } from 'node:fs';
+import { existsSync, renameSync } from 'node:fs';
 import type { z } from 'zod';
 import { RaftyardError } from '../../shared/errors.js';
 import { type Message, msg } from '../../shared/text/index.js';
+import { decodeLeniently, FILE_KINDS } from '../../shared/user-files.js';
 import { previousOf } from './atomic.js';
 import { fileError } from './file-error.js';
+import { readBytesSync } from './input-file.js';
 
 /**
  * Returns the content of a file that cannot be recreated; null if it does not exist.
@@ -13,7 +15,7 @@ import { fileError } from './file-error.js';
 export function readPersistentFile<T>(path: string, schema: z.ZodType<T>): T | null {
   let text: string;
   try {
-    text = readFileSync(path, 'utf8');
+    text = decodeLeniently(readBytesSync(path, FILE_KINDS.record));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
     throw fileError(msg`cannot read ${path}`, error);

@@ -1,10 +1,11 @@
 /** Reads and appends to Raftyard's own line-based files. */
-import { readFileSync } from 'node:fs';
 import { mkdir, open } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { msg } from '../../shared/text/index.js';
+import { FILE_KINDS } from '../../shared/user-files.js';
 import { fileError } from './file-error.js';
 import { withLock } from './file-lock.js';
+import { readBytesSync } from './input-file.js';
 
 /** Errors on which ssh skips a file as well. */
 const HOLDS_NOTHING: ReadonlySet<string | undefined> = new Set([
@@ -18,7 +19,8 @@ const HOLDS_NOTHING: ReadonlySet<string | undefined> = new Set([
 /** Returns a file's text. @throws RaftyardError io on temporary errors: a changed key would otherwise look like an unknown one */
 export function textOf(file: string): string {
   try {
-    return readFileSync(file, 'utf8');
+    // Like ssh, this ignores a byte order mark: ssh appends UTF-8 to a known_hosts file, however the file begins.
+    return readBytesSync(file, FILE_KINDS.knownHosts).toString('utf8');
   } catch (error) {
     if (HOLDS_NOTHING.has((error as NodeJS.ErrnoException).code)) return '';
     throw fileError(msg`cannot read ${file}`, error);

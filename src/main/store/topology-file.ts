@@ -1,30 +1,18 @@
 /** Reads and writes topology documents on disk. */
-import { readFile, realpath, stat } from 'node:fs/promises';
+import { realpath, stat } from 'node:fs/promises';
 import { extname } from 'node:path';
 import { Readable } from 'node:stream';
 import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
-import { MAX_TEXT } from '../../shared/values/index.js';
 import { writeStreamAtomic } from './atomic.js';
 import { fileError } from './file-error.js';
+import { readText } from './input-file.js';
 
 const EXTENSIONS: ReadonlySet<string> = new Set(['.raftyard', '.yaml', '.yml']);
 
 /** Returns whether a path has the extension of a topology document. */
 export function isTopologyFile(path: string): boolean {
   return EXTENSIONS.has(extname(path).toLowerCase());
-}
-
-/** Decodes a file as UTF-8; other encodings are rejected, because saving would lose the undecodable characters. @throws RaftyardError io */
-export function utf8Text(path: string, bytes: Uint8Array): string {
-  try {
-    return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
-  } catch (error) {
-    throw new RaftyardError('io', msg`${path} is not UTF-8 text`, {
-      hint: msg`Save it as UTF-8.`,
-      cause: error,
-    });
-  }
 }
 
 /** Reads a topology document. @throws RaftyardError io (also if too large), usage (wrong extension) */
@@ -38,10 +26,7 @@ export async function readTopologyFile(path: string): Promise<string> {
     // Pipes and devices have no end.
     if (!found.isFile() && !found.isDirectory())
       throw new RaftyardError('io', msg`cannot read ${path}: it is not a file`);
-    const { size } = found;
-    // In bytes: UTF-8 needs at most four per character.
-    if (size > MAX_TEXT * 4) throw new RaftyardError('io', msg`${path} is too large for a topology document`);
-    return utf8Text(path, await readFile(path));
+    return await readText(path);
   } catch (error) {
     throw fileError(msg`cannot read ${path}`, error);
   }

@@ -12,8 +12,6 @@ import type { InspectedEvidence } from './types.js';
 const FORMAT = 'raftyard-doctor-report';
 const VERSION = 1;
 
-export const MAX_REPORT_BYTES = 32 * 1024 * 1024;
-
 export interface Report {
   readonly evidence: InspectedEvidence;
   readonly mutes: readonly Mute[];

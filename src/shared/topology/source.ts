@@ -3,6 +3,7 @@
 import {
   Composer,
   Document,
+  type DocumentOptions,
   isAlias,
   isMap,
   isPair,
@@ -10,7 +11,9 @@ import {
   isSeq,
   Lexer,
   LineCounter,
+  type ParseOptions,
   Parser,
+  type SchemaOptions,
   type YAMLError,
   YAMLParseError,
 } from 'yaml';
@@ -21,7 +24,7 @@ import { hasControlCharacters, show, tooMany } from './text.js';
 import { acceptSpellings } from './typing-slips.js';
 
 /** Time and memory grow with the number of tokens, not of characters. A node with its host and a pinned key has about 70. */
-const MAX_TOKENS = 1_000_000;
+export const MAX_TOKENS = 1_000_000;
 /** Number of syntax errors after which parsing stops: each costs time, and more are not useful. */
 const MAX_SYNTAX_ERRORS = 100;
 /** Enough for the upstreams of a sidecar, and for config entries in a node's `config`. */
@@ -50,7 +53,8 @@ const SYNTAX: Readonly<Record<string, Message>> = {
   UNEXPECTED_TOKEN: msg`unexpected text`,
 };
 
-const TOO_DEEP = msg`the document is nested too deeply`;
+const TOO_DEEP = msg`the document is nested too deeply: the limit is ${MAX_DEPTH} levels`;
+export const TOO_MANY_ELEMENTS = msg`there are too many keys, values and punctuation marks: the limit is ${MAX_TOKENS}`;
 
 /** Parser options, the same for reading and editing. */
 export const PARSE_OPTIONS = {
@@ -79,15 +83,15 @@ interface Parsed {
   readonly text: string;
   readonly document: Document;
   readonly lines: LineCounter;
-  /** Whether parsing stopped at the limit of tokens. */
-  readonly cut: boolean;
 }
+
+type YamlOptions = ParseOptions & DocumentOptions & SchemaOptions;
 
 /** An edit begins with the text that the editor has read last: it is not parsed a second time. */
 let latest: Parsed | undefined;
 
 /** Parses the first document of a text. A second one is reported as an error; the rest of the text is not parsed. */
-function parse(text: string): Parsed {
+function parse(text: string, options: YamlOptions): Parsed | 'too-large' {
   const lines = new LineCounter();
   let errors = 0;
   let count = 0;
@@ -107,7 +111,7 @@ function parse(text: string): Parsed {
     yield* parser.end();
   }
   let first: Document | undefined;
-  for (const document of new Composer(PARSE_OPTIONS).compose(tokens(), true, text.length)) {
+  for (const document of new Composer(options).compose(tokens(), true, text.length)) {
     if (first === undefined) first = document;
     else {
       const [start, end] = document.range;
@@ -115,7 +119,22 @@ function parse(text: string): Parsed {
       break;
     }
   }
-  return { text, document: first ?? new Document(null, PARSE_OPTIONS), lines, cut: count > MAX_TOKENS };
+  return count > MAX_TOKENS ? 'too-large' : { text, document: first ?? new Document(null, options), lines };
+}
+
+/** Parses a user's YAML in bounded time and memory, or returns the limit that it exceeds. */
+export function parseGuarded(text: string, options: YamlOptions): Parsed | 'too-large' | 'too-deep' {
+  if (nestsTooDeep(text)) return 'too-deep';
+  // The parser creates an Error for each syntax error; capturing their stacks would dominate the cost of malicious input.
+  const stack: unknown = Reflect.get(Error, 'stackTraceLimit');
+  Reflect.set(Error, 'stackTraceLimit', 0);
+  try {
+    return parse(text, options);
+  } catch {
+    return 'too-deep';
+  } finally {
+    Reflect.set(Error, 'stackTraceLimit', stack);
+  }
 }
 
 /** Parses a text; YAML features that a topology does not need are reported as findings. */
@@ -126,19 +145,11 @@ export function readSource(text: string): Source {
     return { document: undefined, value: undefined, report, readable: false };
   };
   if (text.length > MAX_TEXT) return fail('too-large', msg`the document is larger than 4 MiB`);
-  if (nestsTooDeep(text)) return fail('too-deep', TOO_DEEP);
-  // The parser creates an Error for each syntax error; capturing their stacks would dominate the cost of malicious input.
-  const stack: unknown = Reflect.get(Error, 'stackTraceLimit');
-  Reflect.set(Error, 'stackTraceLimit', 0);
-  try {
-    if (latest?.text !== text) latest = parse(text);
-  } catch {
-    return fail('too-deep', TOO_DEEP);
-  } finally {
-    Reflect.set(Error, 'stackTraceLimit', stack);
-  }
-  const { document, lines, cut } = latest;
-  if (cut) return fail('too-large', msg`the document has too many keys and values`);
+  const parsed = latest?.text === text ? latest : parseGuarded(text, PARSE_OPTIONS);
+  if (parsed === 'too-deep') return fail(parsed, TOO_DEEP);
+  if (parsed === 'too-large') return fail(parsed, TOO_MANY_ELEMENTS);
+  latest = parsed;
+  const { document, lines } = parsed;
   const placeOf = (offset: number): Place => {
     const { line, col } = lines.linePos(offset);
     return { line: Math.max(1, line), column: Math.max(1, col) };

@@ -3,9 +3,12 @@ import { describe, expect, it } from 'vitest';
 import { exportedKeys, kvMethods } from '../../../src/main/consul/kv.js';
 import { importedKeys } from '../../../src/main/consul/kv-import.js';
 import { english } from '../../../src/shared/text/index.js';
+import { decodeText, FILE_KINDS } from '../../../src/shared/user-files.js';
 
 const read = (file: string | Buffer): string[][] =>
-  [...importedKeys(Buffer.from(file)).keys].map(([key, { flags, base64 }]) => [key, flags, base64]);
+  [...importedKeys('keys.json', decodeText('keys.json', Buffer.from(file), FILE_KINDS.kvImport)).keys].map(
+    ([key, { flags, base64 }]) => [key, flags, base64],
+  );
 
 describe('a key/value import', () => {
   it.each([
@@ -36,17 +39,29 @@ describe('a key/value import', () => {
 
   it('reads an export back', () => {
     const keys = new Map([['a/"flags": "1"', { flags: '18446744073709551615', base64: '/wA=' }]]);
-    expect(importedKeys(Buffer.from(exportedKeys(keys)))).toEqual({ keys, warnings: [] });
+    expect(importedKeys('keys.json', exportedKeys(keys))).toEqual({ keys, warnings: [] });
   });
 
   it('refuses a GBK file and names that would become one, of which Consul loses keys', () => {
-    expect(() => read(Buffer.from('[\n{"key":"\xd6\xd0"}]', 'latin1'))).toThrow('not valid UTF-8 at line 2');
+    expect(() => read(Buffer.from('[\n{"key":"\xd6\xd0"}]', 'latin1'))).toThrow('not UTF-8 text: line 2');
     expect(() => read('[{"key":"a//b"},{"key":"a/b"}]')).toThrow('a//b and a/b (entry 2) would both be');
     expect(() => read('[{"key":"\\ufffd"},{"key":"\\ufffd"}]')).toThrow('would both be');
   });
 
+  it('reads a value with millions of escapes, and names the line of a syntax error after it', () => {
+    const entry = `{"key":"a","flags":18446744073709551615,"value":"${'\\/'.repeat(12_000_000)}"}`;
+    expect(read(`[${entry}]`)[0]?.[2]).toHaveLength(12_000_000);
+    expect(() => read(`[\n${entry},\n]`)).toThrow('not valid JSON at line 2');
+  }, 60_000);
+
+  it('refuses deep nesting before parsing, but not brackets in a key', () => {
+    expect(() => read('['.repeat(101))).toThrow('the limit is 2000000, on 100 levels');
+    const key = `\\"${'['.repeat(200)}\\`;
+    expect(read(JSON.stringify([{ key }]))).toEqual([[key, '0', '']]);
+  });
+
   it('warns of names that change or are repeated', () => {
-    const { warnings } = importedKeys(Buffer.from('[{"key":"a//b"},{"key":"c"},{"key":"c"}]'));
+    const { warnings } = importedKeys('keys.json', '[{"key":"a//b"},{"key":"c"},{"key":"c"}]');
     expect(warnings.map(english).join()).toMatch(/a\/\/b → a\/b.*the last is used: c$/);
   });
 

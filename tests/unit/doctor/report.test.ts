@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { styleIn } from '../../../src/main/cli/print/style.js';
 import { resultLines } from '../../../src/main/features/doctor/cli/print.js';
 import { evaluate } from '../../../src/shared/doctor/index.js';
-import { MAX_REPORT_BYTES, parseReport, reportText } from '../../../src/shared/doctor/report.js';
+import { parseReport, reportText } from '../../../src/shared/doctor/report.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import { temporaryFolder } from '../../support/temporary.js';
 import { fakeIo, raftyard } from '../cli/fake-io.js';
@@ -88,7 +88,9 @@ describe('an untrusted report', () => {
   });
 
   it('is refused if it is too large', async () => {
-    expect((await from(Buffer.alloc(MAX_REPORT_BYTES + 1, ' '))).stderr).toContain('too large');
+    expect((await from(Buffer.alloc(32 * 1024 ** 2 + 1, ' '))).stderr).toContain(
+      'too large: the limit is 32 MiB',
+    );
   });
 
   it('gives no hint, control character or line of its own', async () => {

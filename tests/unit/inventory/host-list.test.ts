@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { decodeText, parseHostList } from '../../../src/shared/features/inventory/index.js';
+import { parseHostList } from '../../../src/shared/features/inventory/index.js';
+import { english } from '../../../src/shared/text/index.js';
 import { MAX_HOSTS } from '../../../src/shared/values/index.js';
 import { hosts, output } from './read.js';
 
@@ -236,28 +237,27 @@ describe('tables', () => {
     ]);
   });
 
-  it('decodes UTF-8, UTF-16 and GBK, and refuses a workbook', () => {
-    const utf16 = Buffer.from('\ufeff主机,IP', 'utf16le');
-    const files = [
-      Buffer.from('\ufeff主机,IP'),
-      utf16,
-      Buffer.from(utf16).swap16(),
-      utf16.subarray(2),
-      Buffer.from('d6f7bbfa2c4950', 'hex'),
-    ];
-    expect(files.map(decodeText)).toEqual(files.map(() => '主机,IP'));
-    expect(() => decodeText(Buffer.from('PK\x03\x04'))).toThrow('workbook');
+  it.each([
+    [
+      'a group that contains itself',
+      'all: &a\n  hosts: {10.0.0.1: }\n  children:\n    x: *a\n    y: *a\n',
+      '70 levels',
+    ],
+    ['an output that contains itself', 'ips: &a\n  - *a\n  - *a\n', '70 levels'],
+    ['open brackets', '['.repeat(1_000_000), '70 levels'],
+    ['nested JSON', `${'['.repeat(10_000)}${']'.repeat(10_000)}`, '70 levels'],
+    ['too many values', `[[${'1,'.repeat(1_000_000)}1]]`, 'the limit is 1000000'],
+  ])('refuses %s, and names the limit', (_name, text, limit) => {
+    expect(parseHostList(text).problems.map(({ message }) => english(message))).toEqual([
+      expect.stringContaining(limit),
+    ]);
   });
 
   it.each(['10.0.0.2\u00001', '10.0.0.\u000021'])('names the line of the NUL byte in %j', (address) => {
-    expect(problems(decodeText(Buffer.from(`name,ip\r\na,10.0.0.1\r\nb,${address}\r\n`)))).toEqual([
-      '3 error',
-    ]);
+    expect(problems(`name,ip\r\na,10.0.0.1\r\nb,${address}\r\n`)).toEqual(['3 error']);
   });
 
   it.each([1, 2, 511])('ignores %i NUL bytes at the end', (count) => {
-    expect(hosts(decodeText(Buffer.from(`name,ip\na,10.0.0.1\n${'\0'.repeat(count)}`)))).toEqual([
-      'a 10.0.0.1',
-    ]);
+    expect(hosts(`name,ip\na,10.0.0.1\n${'\0'.repeat(count)}`)).toEqual(['a 10.0.0.1']);
   });
 });

@@ -27,7 +27,7 @@ import {
 } from './kits.js';
 import { restored } from './merge.js';
 import { prepareReplacement } from './passphrase.js';
-import { isRetired, readSeals, refuseLeaked, retiredIn } from './retired.js';
+import { isRetired, readSeals, retiredIn } from './retired.js';
 import { missedRevocation } from './revocations.js';
 import { hasConflict, hasUsedSharedFile, isSharedFile, SharedFile } from './shared-file.js';
 import { type MergedSecrets, mergeSecrets, type SharedSecrets, shareSecrets } from './sharing.js';
@@ -224,7 +224,7 @@ export class SecretAccess {
 
   /** Asks for a passphrase that encrypts a snapshot of a cluster without secrets, and returns its seal, which is never stored. */
   async newSnapshotSeal({ name }: Topology): Promise<string> {
-    return this.#remembered(await newSeal(await this.#stores.passphrase('new-snapshot', name)));
+    return this.#remembered(await newSeal(await this.#stores.newPassphrase('new-snapshot', name)));
   }
 
   /**
@@ -341,8 +341,8 @@ export class SecretAccess {
    */
   async createKit({ id }: Topology, path: string, content: SecretValues): Promise<number> {
     const store = await this.#stores.made(id);
-    const passphrase = await this.#stores.passphrase('new-kit', path);
-    await refuseLeaked(passphrase, retiredIn({ ...content, ...(await store.read(RETIRED_SEAL)) }));
+    const leaked = retiredIn({ ...content, ...(await store.read(RETIRED_SEAL)) });
+    const passphrase = await this.#stores.newPassphrase('new-kit', path, leaked);
     const kit = await Vault.create(path, passphrase, content);
     const contents = contentsOf(id, content);
     await store.write({ [sealName(id)]: kit.seal, [exportName(id)]: exportRecord(contents, new Date()) });

@@ -7,7 +7,7 @@ import { newSeal, sealParts, Vault } from '../../store/secrets/vault.js';
 import { exposureIn, newExposure } from './exposure.js';
 import { changesTo, clusterPrefix, contentsOf, EXPOSURE, withChanges } from './history.js';
 import { noKeysYet, sealName } from './kits.js';
-import { refuseLeaked, retiredIn, retiredName } from './retired.js';
+import { retiredIn, retiredName } from './retired.js';
 import { SharedFile } from './shared-file.js';
 import { markCopiesMerged } from './sharing.js';
 import type { Stores } from './stores.js';
@@ -34,11 +34,9 @@ function unfinished({ stage, since }: Exposure): Message {
 const otherClustersIn = (id: string, entries: SecretValues): boolean =>
   Object.keys(entries).some((name) => name.startsWith('cluster/') && !name.startsWith(clusterPrefix(id)));
 
-async function askPassphrase(stores: Stores, store: SecretStore, leaked: readonly string[]): Promise<string> {
+function askPassphrase(stores: Stores, store: SecretStore, leaked: readonly string[]): Promise<string> {
   const place = typeof store.place === 'string' ? store.place : '';
-  const passphrase = await stores.passphrase(place === '' ? 'new-for-copies' : 'new-for-store', place);
-  await refuseLeaked(passphrase, leaked);
-  return passphrase;
+  return stores.newPassphrase(place === '' ? 'new-for-copies' : 'new-for-store', place, leaked);
 }
 
 /**

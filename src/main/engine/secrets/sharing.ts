@@ -11,7 +11,7 @@ import { clusterPrefix, contentsOf } from './history.js';
 import { holdersName } from './holders.js';
 import { exportName, noKeysYet } from './kits.js';
 import { areRelated, disputed } from './merge.js';
-import { isRetired, readSeals, refuseLeaked, retiredIn } from './retired.js';
+import { isRetired, readSeals, retiredIn } from './retired.js';
 import type { SharedFile } from './shared-file.js';
 import {
   isPresent,
@@ -41,9 +41,7 @@ const countIn = (id: string, entries: SecretValues): number =>
 
 /** Asks for the passphrase of a secrets file, which must not be one that these entries have retired. */
 async function newSharedSeal(stores: Stores, path: string, entries: SecretValues): Promise<string> {
-  const passphrase = await stores.passphrase('new-shared', path);
-  await refuseLeaked(passphrase, retiredIn(entries));
-  return await newSeal(passphrase);
+  return await newSeal(await stores.newPassphrase('new-shared', path, retiredIn(entries)));
 }
 
 /**

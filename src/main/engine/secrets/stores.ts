@@ -2,12 +2,14 @@
 
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { RaftyardError } from '../../../shared/errors.js';
+import { errorText, RaftyardError } from '../../../shared/errors.js';
 import type { Question } from '../../../shared/ipc/types.js';
 import { type Message, msg, suggest } from '../../../shared/text/index.js';
+import { formsOf, type Passphrase } from '../../store/secrets/passphrase-file.js';
 import type { SecretStore } from '../../store/secrets/types.js';
 import { saltIn, sealFor, Vault } from '../../store/secrets/vault.js';
 import { clusterPrefix } from './history.js';
+import { refuseLeaked } from './retired.js';
 import { isPresent, readResolved, SharedFile, sharedPathOf } from './shared-file.js';
 
 /** Number of passphrase attempts before unlocking fails. */
@@ -33,7 +35,11 @@ export interface SecretOptions {
    * @param wrong error of the previous attempt; null on the first
    * @returns null if the user enters none
    */
-  readonly passphrase: (of: SecretFile, path: string, wrong: RaftyardError | null) => Promise<string | null>;
+  readonly passphrase: (
+    of: SecretFile,
+    path: string,
+    wrong: RaftyardError | null,
+  ) => Promise<Passphrase | null>;
   /** Called with every secret, so that it can be kept out of logs. */
   readonly learn?: (secret: string) => void;
   /** Called with what the user should know, such as that a secrets file has changed; possibly more than once. */
@@ -173,8 +179,16 @@ export class Stores {
     return this.withPassphrase(kind, path, (passphrase) => Vault.open(path, passphrase));
   }
 
-  /** Asks for a passphrase. @throws RaftyardError cancelled */
-  async passphrase(kind: SecretFile, path: string, wrong: RaftyardError | null = null): Promise<string> {
+  /** Asks for a passphrase that seals something new. @param leaked seals whose passphrases it must not be @throws RaftyardError cancelled, usage, io */
+  async newPassphrase(kind: SecretFile, path: string, leaked: readonly string[] = []): Promise<string> {
+    const passphrase = await this.#ask(kind, path, null);
+    for (const form of formsOf(passphrase)) await refuseLeaked(form, leaked);
+    const text = typeof passphrase === 'string' ? passphrase : passphrase.decoded;
+    if (text instanceof RaftyardError) throw text;
+    return text;
+  }
+
+  async #ask(kind: SecretFile, path: string, wrong: RaftyardError | null): Promise<Passphrase> {
     const passphrase = await this.#options.passphrase(kind, path, wrong);
     if (passphrase === null) throw new RaftyardError('cancelled', msg`no passphrase was entered`);
     return passphrase;
@@ -196,7 +210,7 @@ export class Stores {
     const { vault: path } = this.#options;
     this.#vault ??= existsSync(path)
       ? this.open(path, 'vault')
-      : this.passphrase('new-vault', path).then((passphrase) => Vault.create(path, passphrase));
+      : this.newPassphrase('new-vault', path).then((passphrase) => Vault.create(path, passphrase));
     const opening = this.#vault;
     // Prompt again next time if it was dismissed or failed.
     opening.catch(() => {
@@ -217,15 +231,22 @@ export class Stores {
     open: (passphrase: string) => Promise<T>,
   ): Promise<T> {
     let wrong: RaftyardError | null = null;
-    for (let attempt = 1; ; attempt += 1) {
-      const passphrase = await this.passphrase(kind, path, wrong);
-      try {
-        return await open(passphrase);
-      } catch (error) {
-        if (!(error instanceof RaftyardError) || error.code !== 'secrets-needed' || attempt === TRIES)
-          throw error;
-        wrong = error;
-      }
+    for (let attempt = 1; attempt <= TRIES; attempt += 1) {
+      const passphrase = await this.#ask(kind, path, wrong);
+      for (const form of formsOf(passphrase))
+        try {
+          return await open(form);
+        } catch (error) {
+          if (!(error instanceof RaftyardError) || error.code !== 'secrets-needed') throw error;
+          wrong = withInvalidBytes(error, passphrase);
+        }
     }
+    throw wrong;
   }
 }
+
+/** Names the invalid bytes of a passphrase file, if it has any, as the likely reason why it was wrong. */
+const withInvalidBytes = (wrong: RaftyardError, passphrase: Passphrase): RaftyardError =>
+  typeof passphrase === 'string' || typeof passphrase.decoded === 'string'
+    ? wrong
+    : new RaftyardError(wrong.code, wrong.text, { hint: errorText(passphrase.decoded), cause: wrong });

@@ -1,18 +1,18 @@
 /** Evaluates a saved report. Contacts nothing. */
 import { evaluate } from '../../../shared/doctor/index.js';
-import { damagedReport, MAX_REPORT_BYTES, parseReport } from '../../../shared/doctor/report.js';
+import { damagedReport, parseReport } from '../../../shared/doctor/report.js';
 import type { DoctorResult } from '../../../shared/doctor/result.js';
-import { decodeText } from '../../../shared/features/inventory/decode.js';
 import { msg } from '../../../shared/text/index.js';
-import { readBytes } from '../../store/input-file.js';
+import { FILE_KINDS, refuseCostlyJson } from '../../../shared/user-files.js';
+import { readText } from '../../store/input-file.js';
 
 /**
  * @param sinceMs lists the episodes of this period, as far as the report reaches
  * @throws RaftyardError io, usage
  */
 export async function evaluateReport(file: string, sinceMs?: number): Promise<DoctorResult> {
-  // A Windows editor or shell may have saved it in another encoding.
-  const text = decodeText(await readBytes(file, undefined, MAX_REPORT_BYTES));
+  const text = await readText(file, FILE_KINDS.report);
+  refuseCostlyJson(file, text);
   const { evidence, mutes } = parseReport(text, file);
   const { history } = evidence;
   const chosen = history &&

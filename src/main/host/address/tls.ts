@@ -1,30 +1,25 @@
 /** Reads the TLS files of a connection by address. */
-import { readdir, readFile, stat } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import type { AgentOptions } from 'node:https';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import tls from 'node:tls';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
+import { decodeLeniently, decodeText, FILE_KINDS } from '../../../shared/user-files.js';
 import { cannotRead } from '../../store/file-error.js';
+import { readBytes } from '../../store/input-file.js';
 import { expandHome } from '../ssh/references.js';
 
-/** A bundle of all public CAs has a quarter of this. */
-const MAX_BYTES = 1024 * 1024;
-
-/** Returns nothing for what cannot be a PEM file. */
-async function textAt(path: string): Promise<string> {
-  const found = await stat(path);
-  return found.isFile() && found.size <= MAX_BYTES
-    ? (await readFile(path, 'utf8')).replace(/^\uFEFF/, '')
-    : '';
-}
+/** Returns nothing for a pipe or a device, which may never end. */
+const bytesAt = async (path: string): Promise<Buffer> =>
+  (await stat(path)).isFile() ? await readBytes(path, FILE_KINDS.keyOrCertificate) : Buffer.alloc(0);
 
 /** Returns the text of a PEM file; undefined without a path. @throws RaftyardError io */
 export async function readPem(written: string | undefined): Promise<string | undefined> {
   if (written === undefined) return undefined;
   const path = expandHome(written);
-  const text = await textAt(path).catch(cannotRead(path));
+  const text = decodeText(path, await bytesAt(path).catch(cannotRead(path)), FILE_KINDS.keyOrCertificate);
   if (text.includes('-----BEGIN ')) return text;
   throw new RaftyardError('io', msg`${path} is not a PEM file`);
 }
@@ -37,7 +32,7 @@ export async function readCas(written: string | undefined): Promise<string | und
   const found = new Set<string>();
   for (const name of await readdir(path).catch(cannotRead(path))) {
     // Such directories also hold private keys and dead links. Leaving a file out can only trust less.
-    const text = await textAt(join(path, name)).catch(() => '');
+    const text = await bytesAt(join(path, name)).then(decodeLeniently, () => '');
     for (const pem of text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [])
       found.add(pem);
   }

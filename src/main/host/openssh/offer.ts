@@ -1,9 +1,10 @@
 /** Suggests this computer's `ssh` when the built-in client fails for lack of a feature that `ssh` has. */
-import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { type ErrorCode, RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
+import { decodeLeniently, FILE_KINDS } from '../../../shared/user-files.js';
+import { readBytesSync } from '../../store/input-file.js';
 import { expandHome } from '../ssh/references.js';
 import type { Route } from '../ssh/route.js';
 
@@ -20,7 +21,8 @@ function securityKey({ host, identities }: Partial<Route>, folder: string): stri
   const paths = named === undefined ? own : [expandHome(named)];
   return paths.find((path) => {
     try {
-      return readFileSync(`${path.replace(/\.pub$/, '')}.pub`, 'latin1').startsWith('sk-');
+      const key = readBytesSync(`${path.replace(/\.pub$/, '')}.pub`, FILE_KINDS.keyOrCertificate);
+      return decodeLeniently(key).startsWith('sk-');
     } catch {
       return false;
     }

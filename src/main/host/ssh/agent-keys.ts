@@ -1,5 +1,4 @@
 /** An SSH agent that offers only selected keys to the server. */
-import { readFile } from 'node:fs/promises';
 import ssh2, {
   type IdentityCallback,
   type ParsedKey,
@@ -7,6 +6,8 @@ import ssh2, {
   type SignCallback,
   type SigningRequestOptions,
 } from 'ssh2';
+import { FILE_KINDS } from '../../../shared/user-files.js';
+import { readBytes } from '../../store/input-file.js';
 import { openKey } from './private-key.js';
 
 const blobOf = (key: ParsedKey): string => key.getPublicSSH().toString('base64');
@@ -18,7 +19,9 @@ const isWanted = (key: ParsedKey | PublicKeyEntry, wanted: ReadonlySet<string>):
 /** Returns the public key of a key file, from the `.pub` file next to it or from an unencrypted key file; null if neither works. */
 async function publicBlob(path: string): Promise<string | null> {
   for (const file of [`${path}.pub`, path]) {
-    const opened = await openKey(await readFile(file).catch(() => Buffer.alloc(0)));
+    const opened = await openKey(
+      await readBytes(file, FILE_KINDS.keyOrCertificate).catch(() => Buffer.alloc(0)),
+    );
     if (!('why' in opened)) return blobOf(opened);
   }
   return null;

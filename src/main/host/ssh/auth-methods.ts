@@ -1,13 +1,14 @@
 /** Login methods for a host, in order. */
 import { existsSync, readdirSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { AnyAuthMethod, Prompt } from 'ssh2';
 import { oneLine } from '../../../shared/clean.js';
-import { RaftyardError } from '../../../shared/errors.js';
+import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import { type Message, msg, type Text } from '../../../shared/text/index.js';
 import type { Host } from '../../../shared/topology/types.js';
+import { FILE_KINDS } from '../../../shared/user-files.js';
+import { readBytes } from '../../store/input-file.js';
 import { chosenAgent } from './agent-keys.js';
 import { openKey } from './private-key.js';
 import { expandHome } from './references.js';
@@ -37,10 +38,10 @@ async function keyMethod(host: Host, path: string, secrets: Secrets): Promise<An
     new RaftyardError('auth-failed', message, { host: host.name, ...more });
   let key: Buffer;
   try {
-    key = await readFile(path);
+    key = await readBytes(path, FILE_KINDS.keyOrCertificate);
   } catch (cause) {
     throw fail(msg`cannot read the private key ${path}`, {
-      hint: msg`Check ssh.identity in the document.`,
+      hint: msg`${toEnvelope(cause).message}. ${msg`Check ssh.identity in the document.`}`,
       cause,
     });
   }
@@ -71,7 +72,9 @@ function ownKeys(host: Host, paths: readonly string[], secrets: Secrets): AuthMe
     .map((path) => ({
       name: msg`key ${path}`,
       make: async () => {
-        const opened = await openKey(await readFile(path).catch(() => Buffer.alloc(0)));
+        const opened = await openKey(
+          await readBytes(path, FILE_KINDS.keyOrCertificate).catch(() => Buffer.alloc(0)),
+        );
         if ('why' in opened && opened.locked === true && host.ssh.password !== undefined) return null;
         return await keyMethod(host, path, secrets).catch((error: unknown) =>
           error instanceof RaftyardError ? error : null,

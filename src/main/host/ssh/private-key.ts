@@ -2,6 +2,7 @@
 import { createPrivateKey, type KeyObject } from 'node:crypto';
 import ssh2, { type ParsedKey } from 'ssh2';
 import { type Message, msg } from '../../../shared/text/index.js';
+import { decodeLeniently } from '../../../shared/user-files.js';
 import { readPpk } from './ppk.js';
 import { fieldsOf, joined } from './wire.js';
 
@@ -89,9 +90,10 @@ function openOpenSsh(pem: string, passphrase: string | undefined): ParsedKey | K
 
 /** Returns the key in a file: a private one, or a public one from a `.pub` file. */
 export async function openKey(file: Buffer, passphrase?: string): Promise<ParsedKey | KeyFileProblem> {
-  const text = file.toString('utf8').replaceAll('\r\n', '\n');
-  if (/^\uFEFF?PuTTY-User-Key-File-/.test(text)) {
-    const jwk = await readPpk(text.replace('\uFEFF', ''), passphrase);
+  // As for ssh, a key's comment may be in any encoding.
+  const text = decodeLeniently(file).replaceAll('\r\n', '\n');
+  if (/^PuTTY-User-Key-File-/.test(text)) {
+    const jwk = await readPpk(text, passphrase);
     if (typeof jwk === 'string') return { locked: LOCKED, wrong: WRONG, unsupported: UNSUPPORTED }[jwk];
     return forSsh2(createPrivateKey({ key: jwk, format: 'jwk' }));
   }

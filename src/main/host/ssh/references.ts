@@ -5,6 +5,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg } from '../../../shared/text/index.js';
+import { decodeLeniently, decodeText } from '../../../shared/user-files.js';
 import { parseSecretReference } from '../../../shared/values/index.js';
 
 /** A password is short. A longer file is probably the wrong one. */
@@ -41,7 +42,7 @@ async function fromFile(path: string, host: string): Promise<string> {
       host,
       hint: msg`file: expects a password in a regular file with one line of at most ${MAX_BYTES} bytes.`,
     });
-  let text: string;
+  let bytes: Buffer;
   try {
     // Non-blocking: opening a named pipe would hang.
     const file = await open(path, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0));
@@ -49,8 +50,8 @@ async function fromFile(path: string, host: string): Promise<string> {
       if (!(await file.stat()).isFile()) throw refuse(msg`it is not a regular file`);
       const buffer = Buffer.alloc(MAX_BYTES + 1);
       const { bytesRead } = await file.read(buffer, 0, buffer.length, 0);
-      text = buffer.subarray(0, bytesRead).toString('utf8');
-      if (PRIVATE_KEY.test(text)) throw refuse(msg`it contains a private key`);
+      bytes = buffer.subarray(0, bytesRead);
+      if (PRIVATE_KEY.test(decodeLeniently(bytes))) throw refuse(msg`it contains a private key`);
       if (bytesRead > MAX_BYTES) throw refuse(msg`it is too large`);
     } finally {
       await file.close();
@@ -59,7 +60,7 @@ async function fromFile(path: string, host: string): Promise<string> {
     if (cause instanceof RaftyardError) throw cause;
     throw new RaftyardError('auth-failed', msg`cannot read the secret file ${path}`, { host, cause });
   }
-  const line = text.replace(/\r?\n$/, '');
+  const line = decodeText(path, bytes, { maxBytes: MAX_BYTES }).replace(/\r?\n$/, '');
   if (/[\r\n]/.test(line)) throw refuse(msg`it has more than one line`);
   return line;
 }

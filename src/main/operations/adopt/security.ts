@@ -13,7 +13,7 @@ import { runInContainer } from '../../consul/exec-http.js';
 import { ANONYMOUS } from '../../engine/acl/inventory.js';
 import type { HostConnection } from '../../host/types.js';
 import type { RunningAgent } from '../../probes/agent/discovery.js';
-import { readSmall } from '../../store/small-file.js';
+import { readPemText } from '../../store/input-file.js';
 import { translatedKeys } from './security/older-keys.js';
 import { securityOf } from './security/settings.js';
 import { Configuration, type Source } from './security/source.js';
@@ -111,7 +111,7 @@ export async function inheritSecurity(adopted: Adopted): Promise<InheritedSecuri
   const { secure, keptSecurity, secrets, issues } = await securityOf(
     agents.map((agent) => sourceOf(agent, token)),
     primaryDatacenter(topology),
-    caKey === undefined ? undefined : await readSmall(caKey),
+    caKey === undefined ? undefined : await readPemText(caKey),
   );
   const edits = Object.entries({ secure: secureSetting.write(secure) ?? {}, keptSecurity })
     .filter(([, value]) => Object.keys(value).length > 0)

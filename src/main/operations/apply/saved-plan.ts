@@ -5,10 +5,11 @@ import { jsonParts } from '../../../shared/json.js';
 import { differencesFrom, type PlanOptions, type SavedContent } from '../../../shared/plan/index.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { firstOf, joinReasons, msg } from '../../../shared/text/index.js';
+import { FILE_KINDS, refuseCostlyJson } from '../../../shared/user-files.js';
 import { BUILD } from '../../lib/build.js';
 import { writeFileAtomic } from '../../store/atomic.js';
 import { cannotWrite } from '../../store/file-error.js';
-import { MAX_BYTES, readText } from '../../store/input-file.js';
+import { readText } from '../../store/input-file.js';
 
 /** File written by `plan --out`: enough to compute the plan again on any computer, and to check whether it is still valid. */
 interface PlanFile {
@@ -65,10 +66,10 @@ export async function writeSavedPlan(
   let size = 0;
   for (const part of jsonParts(saved, 3)) {
     size += Buffer.byteLength(part);
-    if (size >= MAX_BYTES)
+    if (size >= FILE_KINDS.savedPlan.maxBytes)
       throw new RaftyardError(
         'usage',
-        msg`this plan is too large to save: the limit is ${MAX_BYTES / 1024 ** 2} MiB`,
+        msg`this plan is too large to save: the limit is ${FILE_KINDS.savedPlan.maxBytes / 1024 ** 2} MiB`,
         {
           hint: msg`Apply the document itself, or plan some of the hosts with --limit.`,
         },
@@ -85,6 +86,7 @@ export const currentDocument = ({ file, document }: SavedPlan): Promise<string> 
 /** Parses a saved plan; null if the text is something else. @throws RaftyardError usage if it is incomplete or of a newer version */
 export function parseSavedPlan(file: string, text: string): SavedPlan | null {
   if (!text.trimStart().startsWith('{')) return null;
+  refuseCostlyJson(file, text);
   let value: unknown;
   try {
     value = JSON.parse(text);

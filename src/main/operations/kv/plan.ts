@@ -20,9 +20,10 @@ import {
   packed,
 } from '../../../shared/live/key-transactions.js';
 import { type Message, type MessageValue, msg, nameList } from '../../../shared/text/index.js';
+import { FILE_KINDS } from '../../../shared/user-files.js';
 import { importedKeys } from '../../consul/kv-import.js';
 import { flatMapInSlices, inSlices } from '../../lib/wait.js';
-import { readBytes } from '../../store/input-file.js';
+import { readText } from '../../store/input-file.js';
 import { completeness, type KeyPlan, type KeyReading, type Keys, scopeOf } from './changes.js';
 import type { SourceKeys } from './history.js';
 import type { KeyOperation } from './operation.js';
@@ -43,7 +44,6 @@ export interface TitledPlan extends KeyPlan {
 /** `missing`: the requested paths that have no key. */
 type Draft = TitledPlan & { readonly missing: readonly string[] };
 
-const MAX_IMPORT = 32 * 1024 * 1024;
 const MAX_NAMED = 3;
 const MAX_NAME = 200;
 
@@ -221,10 +221,7 @@ async function planSync(
 
 /** An import deletes nothing. */
 async function planImport(keys: Keys, file: string): Promise<Draft> {
-  const bytes = await readBytes(file);
-  if (bytes.length > MAX_IMPORT)
-    throw new RaftyardError('usage', msg`${file} is larger than 32 MiB: use consul kv import`);
-  const { keys: wanted, warnings } = importedKeys(bytes);
+  const { keys: wanted, warnings } = importedKeys(file, await readText(file, FILE_KINDS.kvImport));
   const plan = await keys.plan(setting(wanted));
   return {
     ...plan,

@@ -1,6 +1,6 @@
 /** Operations on Consul snapshots on this computer, on hosts and in buckets. */
 
-import { createReadStream, readFileSync } from 'node:fs';
+import { createReadStream } from 'node:fs';
 import { basename, join } from 'node:path';
 import { hasSecrets } from '../../../shared/desired/index.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
@@ -17,7 +17,7 @@ import type { SecretAccess } from '../../engine/secrets/access.js';
 import { kitNotCopied } from '../../engine/secrets/kits.js';
 import type { ClusterSession } from '../../engine/session.js';
 import { requireKit, type SnapshotRequest, saveSnapshot } from '../../engine/snapshots/save.js';
-import { sealedVault } from '../../store/secrets/vault.js';
+import { readVaultText, sealedVault } from '../../store/secrets/vault.js';
 import { Bucket } from '../../store/snapshots/bucket.js';
 import { decrypted } from '../../store/snapshots/encrypted.js';
 import {
@@ -200,7 +200,7 @@ export function fromBucket(
     const seal = await sealOf(cluster, archive, topology);
     if (seal === null)
       throw new RaftyardError('io', msg`${name} was modified, or is encrypted with another recovery kit`);
-    const kit = readFileSync(kitPath(archive), 'utf8');
+    const kit = readVaultText(kitPath(archive));
     return await keepSnapshot(out ?? newSnapshotPath(record, true), decrypted(archive, seal), record, {
       kit,
       seal,

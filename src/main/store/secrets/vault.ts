@@ -4,14 +4,16 @@
  */
 
 import { createCipheriv, createDecipheriv, randomBytes, scrypt } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { z } from 'zod';
 import { RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg } from '../../../shared/text/index.js';
+import { decodeLeniently, FILE_KINDS, tooLarge } from '../../../shared/user-files.js';
 import { jsonAs } from '../../lib/json.js';
 import { replaceFile } from '../atomic.js';
 import { cannotWrite, fileError } from '../file-error.js';
 import { withLock } from '../file-lock.js';
+import { readBytesSync } from '../input-file.js';
 import { damaged } from '../json-file.js';
 import type { Changes, SecretStore } from './types.js';
 import { COST } from './vault-cost.js';
@@ -21,7 +23,6 @@ const MAX = { N: 2 ** 20, r: 16, p: 4 } as const;
 const KEY_BYTES = 32;
 /** For new vaults: short ones can be guessed. */
 export const MIN_PASSPHRASE = 10;
-const MAX_BYTES = 4 * 1024 * 1024;
 
 const base64 = z.string().regex(/^[A-Za-z0-9+/]+={0,2}$/);
 const kdfSchema = z.strictObject({
@@ -105,8 +106,8 @@ function unseal(path: string, key: Buffer, file: VaultFile): Secrets {
 /** Reads the text of a vault, a kit or a secrets file. @throws RaftyardError io */
 export function readVaultText(path: string): string {
   try {
-    // Editors on Windows may add a byte order mark.
-    return readFileSync(path, 'utf8').replace(/^\uFEFF/, '');
+    // Invalid bytes are damage, which parsing reports with its own remedy.
+    return decodeLeniently(readBytesSync(path, FILE_KINDS.vault));
   } catch (error) {
     throw fileError(msg`cannot read ${path}`, error);
   }
@@ -114,7 +115,6 @@ export function readVaultText(path: string): string {
 
 function parseVault(path: string, text: string): VaultFile {
   try {
-    if (text.length > MAX_BYTES) throw new Error('too large');
     return vaultFile.parse(JSON.parse(text));
   } catch (cause) {
     throw damaged(msg`${path} is not a Raftyard vault, or is damaged`, path, cause);
@@ -285,5 +285,6 @@ export class Vault implements SecretStore {
 }
 
 async function save(path: string, text: string): Promise<void> {
+  if (text.length > FILE_KINDS.vault.maxBytes) throw tooLarge(path, FILE_KINDS.vault);
   await replaceFile(path, text, 0o600).catch(cannotWrite(path));
 }

@@ -87,7 +87,7 @@ const inFullForm = (address: string): string =>
     ? new URL(`http://${address}`).hostname
     : address;
 
-const wantsFinalPass = ({ sections }: Block): boolean =>
+export const wantsFinalPass = ({ sections }: Block): boolean =>
   sections.some(
     ({ condition }) =>
       'criteria' in condition && condition.criteria.some(({ name, negated }) => name === 'final' && !negated),

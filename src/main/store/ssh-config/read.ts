@@ -1,9 +1,11 @@
 /** Reads the blocks of an OpenSSH client configuration in ssh's order. Never writes it. */
-import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, isAbsolute, join, sep } from 'node:path';
+import { RaftyardError } from '../../../shared/errors.js';
 import { english, isMessage, type Message, msg } from '../../../shared/text/index.js';
+import { FILE_KINDS } from '../../../shared/user-files.js';
 import { isPort, parseLogin } from '../../../shared/values/index.js';
+import { readBytesSync } from '../input-file.js';
 import { filesMatching } from '../patterns.js';
 import { type Line, readLine } from './line.js';
 import { criteriaOf, localUser, type Section, unusable } from './match.js';
@@ -25,7 +27,8 @@ export interface Blocks {
 
 /** ssh's own limit for nested Include. */
 const MAX_DEPTH = 16;
-const MAX_BYTES = 4 * 1024 * 1024;
+/** Files that include others several times multiply, even without a loop. */
+const MAX_FILES = 10_000;
 
 /** Options that affect how ssh reaches or identifies a host but are not supported: reported in the notes. */
 const LEFT_OUT: Readonly<Record<string, string>> = {
@@ -73,6 +76,10 @@ class Reader {
   readonly blocks: Block[] = [];
   /** Keyed by the English text to avoid duplicates. */
   readonly notes = new Map<string, Message>();
+  private files = 0;
+  private bytes = 0;
+  /** Set at the first limit that is exceeded. Further files could lead into the same loop again. */
+  private stopped = false;
 
   /** @param folder for relative paths of Include */
   constructor(private readonly folder: string) {}
@@ -83,22 +90,32 @@ class Reader {
 
   private textOf(path: string): string {
     try {
-      const text = readFileSync(path, 'utf8');
-      if (text.length <= MAX_BYTES) return text;
-      this.note(msg`${path} is ignored: it is too large`);
+      const bytes = readBytesSync(path, FILE_KINDS.sshConfig);
+      this.bytes += bytes.length;
+      // As in ssh, invalid bytes and a byte order mark have no special meaning.
+      return bytes.toString('utf8');
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
-      if (code !== 'ENOENT' && code !== 'EISDIR' && code !== 'ENOTDIR')
+      if (error instanceof RaftyardError) this.note(msg`${error.text}, so it is ignored`);
+      else if (code !== 'ENOENT' && code !== 'EISDIR' && code !== 'ENOTDIR')
         this.note(msg`${path} is ignored: it cannot be read`);
     }
     return '';
   }
 
+  private exceededLimit(depth: number): Message | undefined {
+    if (depth > MAX_DEPTH) return msg`Include is nested too deeply; the limit is ${MAX_DEPTH} levels`;
+    const isFull = this.files >= MAX_FILES || this.bytes > FILE_KINDS.sshConfig.maxBytes;
+    return isFull ? msg`the limit is ${MAX_FILES} files with 4 MiB in total` : undefined;
+  }
+
   file(path: string, outer: readonly Section[], depth = 0): void {
-    if (depth > MAX_DEPTH) {
-      this.note(msg`${path} is ignored: Include is nested too deeply`);
-      return;
-    }
+    const limit = this.exceededLimit(depth);
+    if (limit !== undefined && !this.stopped)
+      this.note(msg`${path} and all later Include files are ignored: ${limit}`);
+    this.stopped ||= limit !== undefined;
+    if (this.stopped) return;
+    this.files += 1;
     // A line that cannot be read, before the first Host line, affects the same lines as a `Match all` there.
     let section: Section = { condition: { criteria: [] }, place: path };
     const seen = [section];
@@ -116,7 +133,7 @@ class Reader {
       }
       const problem = isMessage(line) ? line : this.line(line, block);
       if (problem !== null) section.problem ??= msg`cannot parse ${place} (${problem}): its block is ignored`;
-      if (isMessage(line) || line.keyword !== 'include') continue;
+      if (isMessage(line) || line.keyword !== 'include' || this.stopped) continue;
       this.include(line, block.sections, depth);
       // The first value is used, so lines after an Include go into a new block.
       block = this.block(block.sections);
@@ -184,7 +201,7 @@ export function readBlocks(paths: readonly string[]): Blocks {
     // Relative Include paths are resolved against ~/.ssh, or the directory of the system's file.
     const reader = new Reader(path.startsWith('/etc/') ? dirname(path) : join(homedir(), '.ssh'));
     reader.file(path, []);
-    blocks.push(...reader.blocks);
+    for (const block of reader.blocks) blocks.push(block);
     for (const [text, note] of reader.notes) notes.set(text, note);
   }
   return { blocks, notes: [...notes.values()] };

@@ -1,11 +1,10 @@
 import { Switch, Tabs } from '@mantine/core';
 import { PlugZap } from 'lucide-react';
 import { type ReactNode, useCallback, useEffect, useMemo, useRef, useState } from 'react';
-import { decodeText } from '../../../shared/features/inventory/index.js';
 import { firstOf, msg, plural } from '../../../shared/text/index.js';
 import type { DraftHost } from '../../../shared/topology/index.js';
-import { MAX_TEXT } from '../../../shared/values/index.js';
-import { notify, notifyError } from '../../commands/notify.js';
+import { decodeText, FILE_KINDS, tooLarge } from '../../../shared/user-files.js';
+import { notifyError } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { inputOf } from '../../lib/login.js';
 import { ActionButton } from '../../ui/buttons.js';
@@ -71,12 +70,12 @@ export function HostSource(props: HostSourceProps) {
   const { hosts } = network;
   useEffect(() => onChange({ hosts, shared: login, valid }), [hosts, login, valid, onChange]);
   const load = useCallback((file: File): void => {
-    if (file.size > MAX_TEXT) notify(msg`${file.name} is too large for a list of hosts.`);
+    if (file.size > FILE_KINDS.hostList.maxBytes) notifyError(tooLarge(file.name, FILE_KINDS.hostList));
     else
       file
         .arrayBuffer()
         .then((bytes) => {
-          setText(decodeText(new Uint8Array(bytes)));
+          setText(decodeText(file.name, new Uint8Array(bytes), FILE_KINDS.hostList));
           setSource('paste');
         })
         .catch(notifyError);

@@ -26,7 +26,6 @@ import { isSshConfig, readSshConfig } from './ssh.js';
 import { isStructured, readStructured } from './structured.js';
 import { readBlocks, readTable } from './table.js';
 
-export { decodeText } from './decode.js';
 export type { ListProblem } from './entries.js';
 
 export interface ListedHost extends HostFields {
@@ -75,7 +74,10 @@ function readItems(given: string): Item[] {
     .replace(/[“”]/g, '"');
   if (isStructured(text)) return readStructured(text);
   const long = text.split('\n').findIndex((line) => line.length > MAX_LINE);
-  if (long >= 0) return [error(long + 1, msg`this line is too long; put each host on its own line`)];
+  if (long >= 0)
+    return [
+      error(long + 1, msg`this line has more than ${MAX_LINE} characters; put each host on its own line`),
+    ];
   return isSshConfig(text) ? readSshConfig(text) : (readBlocks(text) ?? readTable(text) ?? readLines(text));
 }
 

@@ -1,7 +1,7 @@
 /** Host lists in JSON or YAML: Ansible inventories, the output of `ansible-inventory --list`, and Terraform outputs. */
-import { LineCounter, parseDocument } from 'yaml';
 import { msg } from '../../text/message.js';
 import { type Fields, fields, list } from '../../topology/lenient.js';
+import { MAX_TOKENS, PARSE_OPTIONS, parseGuarded, TOO_MANY_ELEMENTS } from '../../topology/source.js';
 import { show } from '../../topology/text.js';
 import { Inventory, type Variables } from './ansible.js';
 import { error, type Item, lineFinder } from './entries.js';
@@ -11,7 +11,16 @@ import { isTerraformOutput, readOutputs } from './terraform.js';
 type LineOf = (word: string) => number;
 
 const GROUP_KEYS = ['hosts', 'children', 'vars'];
-const MAX_DEPTH = 32;
+/** Each level of groups takes two. */
+const MAX_DEPTH = 70;
+
+const EXCEEDED = {
+  'too-large': error(1, TOO_MANY_ELEMENTS),
+  'too-deep': error(
+    1,
+    msg`the list contains itself, or is nested too deeply: the limit is ${MAX_DEPTH} levels`,
+  ),
+};
 
 function variablesOf(value: unknown): Variables {
   return new Map(
@@ -36,7 +45,7 @@ function namedEntries(value: unknown): [string, unknown][] {
 function readInventory({ _meta, ...groups }: Fields, lineOf: LineOf): Item[] {
   const inventory = new Inventory();
   const hostVariables = fields(fields(_meta)['hostvars']);
-  const readGroup = (name: string, value: unknown, depth: number): void => {
+  const readGroup = (name: string, value: unknown): void => {
     const { hosts, children, vars, ...unknown } = Array.isArray(value)
       ? fields({ hosts: value })
       : fields(value);
@@ -47,12 +56,12 @@ function readInventory({ _meta, ...groups }: Fields, lineOf: LineOf): Item[] {
     for (const [key, text] of variablesOf(vars)) inventory.group(name).variables.set(key, text);
     for (const [host, own] of namedEntries(hosts))
       inventory.addHosts(lineOf(host), host, name, variablesOf(own ?? hostVariables[host]));
-    for (const [child, group] of depth < MAX_DEPTH ? namedEntries(children) : []) {
+    for (const [child, group] of namedEntries(children)) {
       inventory.group(child).parents.add(name);
-      readGroup(child, group, depth + 1);
+      readGroup(child, group);
     }
   };
-  for (const [name, group] of Object.entries(groups)) readGroup(name, group, 0);
+  for (const [name, group] of Object.entries(groups)) readGroup(name, group);
   return inventory.items();
 }
 
@@ -62,26 +71,35 @@ export function isStructured(text: string): boolean {
   return /^(\{|\[\s*($|["{[])|---$|%YAML|[\w.-]+:\s*(#.*|&\w+)?$|- +\w+: |(plugin|raftyard): )/.test(first);
 }
 
+/** Returns the value if it is within the limits. An alias counts as a copy, because the readers visit it as one. */
+function withinLimits(value: unknown): { value: unknown } | Item {
+  let count = 0;
+  const exceeded = (item: unknown, depth: number): Item | undefined => {
+    if (depth > MAX_DEPTH) return EXCEEDED['too-deep'];
+    if (++count > MAX_TOKENS) return EXCEEDED['too-large'];
+    if (typeof item !== 'object' || item === null) return undefined;
+    return Object.values(item).reduce<Item | undefined>(
+      (found, inner) => found ?? exceeded(inner, depth + 1),
+      undefined,
+    );
+  };
+  return exceeded(value, 0) ?? { value };
+}
+
 function parse(text: string): { value: unknown } | Item {
-  const lineCounter = new LineCounter();
   try {
     // JSON may be indented with tabs, which YAML forbids.
-    return { value: JSON.parse(text) };
+    return withinLimits(JSON.parse(text));
   } catch {
-    const document = parseDocument(text, {
-      merge: true,
-      uniqueKeys: false,
-      prettyErrors: false,
-      lineCounter,
-      logLevel: 'silent',
-    });
-    const [first] = document.errors;
-    if (first === undefined) return { value: document.toJS() };
+    const parsed = parseGuarded(text, { ...PARSE_OPTIONS, merge: true, logLevel: 'silent' });
+    if (typeof parsed === 'string') return EXCEEDED[parsed];
+    const [first] = parsed.document.errors;
+    if (first === undefined) return withinLimits(parsed.document.toJS());
     const message =
       first.code === 'TAB_AS_INDENT'
         ? msg`a tab is used for indentation; use spaces`
         : msg`this is not valid JSON or YAML`;
-    return error(lineCounter.linePos(first.pos[0]).line, message);
+    return error(parsed.lines.linePos(first.pos[0]).line, message);
   }
 }
 

@@ -1,4 +1,5 @@
 /** Converts the configuration files of imported agents into a document's `config` keys. */
+import { groupBy } from '../../group-by.js';
 import type { Path } from '../report.js';
 import { show } from '../text.js';
 import { type AgentSettings, isFilled } from './keys.js';
@@ -25,17 +26,25 @@ const isTooDeep = (value: unknown, depth = 0): boolean =>
     value !== null &&
     Object.values(value).some((item) => isTooDeep(item, depth + 1)));
 
-/** Returns a value as Consul merges it into an earlier one: mappings key by key, and lists appended. */
+/** Returns a value as Consul merges it into an earlier one: mappings key by key, and lists appended. Changes `before`, because copies take quadratic time. */
 function merged(before: ConfigValue | undefined, value: ConfigValue, path = ''): ConfigValue {
   if (LISTS.test(path) && isMapping(value)) return merged(before, [value]);
   if (BLOCKS.test(path) && Array.isArray(value) && value.every(isMapping))
     return value.reduce<ConfigValue>((sum, block) => merged(sum, block, path), before ?? {});
-  if (Array.isArray(value)) return [...(Array.isArray(before) ? before : []), ...value];
+  if (Array.isArray(value)) {
+    const items: ConfigValue[] = Array.isArray(before) ? before : [];
+    for (const item of value) items.push(item);
+    return items;
+  }
   if (!isMapping(value)) return value;
-  const all = new Map(Object.entries(isMapping(before) ? before : {}));
-  for (const [name, item] of Object.entries(value))
-    if (item !== null) all.set(name, merged(all.get(name), item, `${path}.${name}`));
-  return Object.fromEntries(all);
+  const all = isMapping(before) ? before : {};
+  for (const [name, item] of Object.entries(value)) {
+    if (item === null) continue;
+    const sum = merged(Object.hasOwn(all, name) ? all[name] : undefined, item, `${path}.${name}`);
+    // An assignment to `__proto__` would set the prototype.
+    Object.defineProperty(all, name, { value: sum, enumerable: true, writable: true, configurable: true });
+  }
+  return all;
 }
 
 const SINGLE = /^(check|service)$/i;
@@ -58,15 +67,13 @@ export function mergedFiles(files: readonly ConsulConfig[]): ConsulConfig {
 function without(value: ConfigValue, paths: readonly Path[]): ConfigValue | undefined {
   if (paths.length === 0) return value;
   if (typeof value !== 'object' || paths.some((path) => path.length === 0)) return undefined;
+  const byFirst = groupBy(paths, ([first]) => first);
   if (Array.isArray(value)) {
-    const items = value.filter((_item, index) => !paths.some(([first]) => first === index));
+    const items = value.filter((_item, index) => !byFirst.has(index));
     return items.length === 0 ? undefined : items;
   }
   const entries = Object.entries(value).flatMap(([key, item]) => {
-    const rest = without(
-      item,
-      paths.flatMap(([first, ...below]) => (first === key ? [below] : [])),
-    );
+    const rest = without(item, byFirst.get(key)?.map((path) => path.slice(1)) ?? []);
     return rest === undefined ? [] : [[key, rest] as const];
   });
   return entries.length === 0 ? undefined : Object.fromEntries(entries);

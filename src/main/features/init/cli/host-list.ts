@@ -1,7 +1,8 @@
 /** Reads the hosts of `--hosts-from` and of the arguments. */
 import { RaftyardError } from '../../../../shared/errors.js';
-import { decodeText, type ListProblem, parseHostList } from '../../../../shared/features/inventory/index.js';
+import { type ListProblem, parseHostList } from '../../../../shared/features/inventory/index.js';
 import { type Message, msg } from '../../../../shared/text/index.js';
+import { decodeText, FILE_KINDS } from '../../../../shared/user-files.js';
 import type { App } from '../../../cli/app.js';
 import { findingLine } from '../../../cli/print/findings.js';
 import { readBytes } from '../../../store/input-file.js';
@@ -16,10 +17,8 @@ async function readHosts(app: App, words: readonly string[], file: string | unde
   const problems: SourceProblem[] = given.problems.map((problem) => ({ source: 'arguments', ...problem }));
   if (file === undefined) return { hosts: given.hosts, problems };
   const source = file === '-' ? 'stdin' : file;
-  const listed = parseHostList(
-    decodeText(await readBytes(source, file === '-' ? app.io.raw.stdin() : undefined)),
-    given.hosts,
-  );
+  const bytes = await readBytes(source, FILE_KINDS.hostList, file === '-' ? app.io.raw.stdin() : undefined);
+  const listed = parseHostList(decodeText(source, bytes, FILE_KINDS.hostList), given.hosts);
   return {
     hosts: [...given.hosts, ...listed.hosts],
     problems: [...problems, ...listed.problems.map((problem) => ({ source, ...problem }))],

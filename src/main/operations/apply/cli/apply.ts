@@ -5,6 +5,7 @@ import type { LineageOptions } from '../../../../shared/plan/lineage/types.js';
 import type { Plan } from '../../../../shared/plan/types.js';
 import { msg, nameList } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
+import { FILE_KINDS } from '../../../../shared/user-files.js';
 import type { App } from '../../../cli/app.js';
 import { parseTopology } from '../../../cli/documents.js';
 import { changeCluster, type ExecuteOptions } from '../../../cli/execute.js';
@@ -57,7 +58,7 @@ async function needsDockerFirst(
 /** `raftyard apply FILE|PLAN`: a saved plan is never executed directly, but computed again and compared. */
 export async function apply(app: App, file: string, options: ApplyCommandOptions): Promise<number> {
   app.requireConfirmable(options.yes, 'apply');
-  const text = await readText(file);
+  const text = await readText(file, FILE_KINDS.savedPlan);
   const saved = parseSavedPlan(file, text);
   const topology =
     saved === null ? parseTopology(file, text) : parseTopology(saved.file, await currentDocument(saved));

@@ -6,6 +6,7 @@ import { documentDigestOf } from '../../../../shared/plan/identity.js';
 import { isStillValid } from '../../../../shared/plan/index.js';
 import type { Plan } from '../../../../shared/plan/types.js';
 import { msg } from '../../../../shared/text/index.js';
+import { FILE_KINDS } from '../../../../shared/user-files.js';
 import { topologyOf } from '../../../engine/state/topology-of.js';
 import { fileName } from '../../../features/export/ipc/index.js';
 import type { Dialogs } from '../../../ipc/dialogs.js';
@@ -56,7 +57,7 @@ export class PlanFiles {
   async open(): Promise<OpenedPlan | null> {
     const path = await this.dialogs.openPlan();
     if (path === null) return null;
-    const saved = parseSavedPlan(path, await readText(path));
+    const saved = parseSavedPlan(path, await readText(path, FILE_KINDS.savedPlan));
     if (saved === null) throw new RaftyardError('usage', msg`${path} is not a saved plan`);
     const clusterId = topologyOf(saved.document).id;
     const { archive, adopt, keepData, snapshot, limit } = saved.options;

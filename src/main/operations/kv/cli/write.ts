@@ -6,6 +6,7 @@ import { changeKind } from '../../../../shared/live/index.js';
 import type { KeyReview } from '../../../../shared/live/key-operations.js';
 import { lastPart } from '../../../../shared/live/key-paths.js';
 import { msg, plural, utcText } from '../../../../shared/text/index.js';
+import { FILE_KINDS } from '../../../../shared/user-files.js';
 import type { App } from '../../../cli/app.js';
 import { declined, EXIT } from '../../../cli/exit.js';
 import { readBytes } from '../../../store/input-file.js';
@@ -120,7 +121,7 @@ async function withPipeRisk(plan: TitledPlan, input: string): Promise<TitledPlan
 /** Reads the file of `kv put`. `consul kv put` takes the value itself in its place, or `@file`. @throws RaftyardError io */
 async function readValue(file: string): Promise<Buffer> {
   try {
-    return await readBytes(file);
+    return await readBytes(file, FILE_KINDS.kvValue);
   } catch (cause) {
     if (
       await stat(file).then(
@@ -146,7 +147,8 @@ export async function put(
   options: KvOptions,
 ): Promise<number> {
   const key = keyFrom(word);
-  const bytes = input === '-' ? await readBytes(input, app.io.raw.stdin()) : await readValue(input);
+  const bytes =
+    input === '-' ? await readBytes(input, FILE_KINDS.kvValue, app.io.raw.stdin()) : await readValue(input);
   const keys = await keysOf(app, file, options, [word]);
   await refuseOddName(keys, key);
   const plan = await planEdit(keys, { key, after: { base64: bytes.toString('base64') } });

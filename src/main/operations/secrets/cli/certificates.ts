@@ -5,7 +5,7 @@ import type { App } from '../../../cli/app.js';
 import { loadTopology } from '../../../cli/documents.js';
 import { EXIT } from '../../../cli/exit.js';
 import type { VaultOptions } from '../../../cli/vault.js';
-import { readSmall } from '../../../store/small-file.js';
+import { readPemText } from '../../../store/input-file.js';
 
 export interface CaOptions extends VaultOptions {
   readonly cert: string;
@@ -17,8 +17,8 @@ export async function importOwnCa(app: App, file: string, options: CaOptions): P
   const topology = await loadTopology(file);
   const { secrets } = await app.cluster();
   const { ends, pending, replacing } = await secrets.importCa(topology, [
-    await readSmall(options.cert),
-    await readSmall(options.key),
+    await readPemText(options.cert),
+    await readPemText(options.key),
   ]);
   if (app.json) app.result<'secrets ca'>({ ca: options.cert, ends });
   else if (pending && replacing)
@@ -46,8 +46,8 @@ export async function supplyCertificate(
   const topology = await loadTopology(file);
   const { secrets } = await app.cluster();
   const ends = await secrets.supply(topology, node, [
-    await readSmall(options.cert),
-    await readSmall(options.key),
+    await readPemText(options.cert),
+    await readPemText(options.key),
   ]);
   if (app.json) app.result<'secrets supply'>({ node, ends });
   else

@@ -9,7 +9,7 @@ import { fileName, freePath } from '../../../features/export/ipc/index.js';
 import type { Dialogs } from '../../../ipc/dialogs.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { Tasks } from '../../../ipc/tasks.js';
-import { readSmall } from '../../../store/small-file.js';
+import { readPemText } from '../../../store/input-file.js';
 import type { ClusterOperations } from '../../cluster.js';
 import { prepareReplacement, reviewReplacement } from '../../rotate/review.js';
 import { writeHostSecrets } from '../for-hosts.js';
@@ -33,7 +33,7 @@ export function secretHandlers(cluster: ClusterOperations, tasks: Tasks, dialogs
   const choosePems = async (topology: Topology): Promise<string[] | null> => {
     requireTls(topology);
     const paths = await dialogs.openCa();
-    return paths && (await Promise.all(paths.slice(0, MAX_FILES).map(readSmall)));
+    return paths && (await Promise.all(paths.slice(0, MAX_FILES).map(readPemText)));
   };
   const saveForHosts = async (
     topology: Topology,
