@@ -5,7 +5,7 @@ import type { NewClusterQuestion } from '../../shared/live/identity.js';
 import type { Message, Text } from '../../shared/text/index.js';
 import type { SecretOptions } from '../engine/types.js';
 import type { ConnectorPrompts, Consent, ConsentQuestion, SecretQuestion } from '../host/types.js';
-import { readPassphrase } from '../store/secrets/passphrase-file.js';
+import { formsOf, readPassphrase } from '../store/secrets/passphrase-file.js';
 import type { Outbox, SomeHandlers } from './gateway.js';
 
 /** Stores secrets that the user agreed to keep. */
@@ -151,7 +151,7 @@ export class Questions implements ConnectorPrompts {
         ? await this.#ask({ kind: 'passphrase', of, path, wrong: wrong !== null })
         : { secret: readPassphrase(file) };
     if (answer === null || !('secret' in answer)) return null;
-    this.#onSecret(answer.secret);
+    for (const form of formsOf(answer.secret)) this.#onSecret(form);
     return answer.secret;
   };
 
