@@ -97,7 +97,8 @@ module.exports = {
     only('text', text, [text, '^src/shared/group-by']),
     only('availability', '^src/shared/availability', [text, '^src/shared/errors']),
     only('errors-alone', '^src/shared/errors', [text]),
-    only('values', '^src/shared/values/', ['^src/shared/values/', ...npm('ipaddr\\.js')]),
+    only('user-files', '^src/shared/user-files', ['^src/shared/errors', ground, ...npm('@exodus/bytes')]),
+    only('values', '^src/shared/values/', ['^src/shared/(values/|group-by)', ...npm('ipaddr\\.js')]),
     only('versions', '^src/shared/versions/', [ground]),
     only(
       'topology',

@@ -2,10 +2,11 @@
 import { chmodSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { passphrases, type VaultOptions } from '../../../src/main/cli/vault.js';
 import { Stores } from '../../../src/main/engine/secrets/stores.js';
 import { openWithSeal, Vault } from '../../../src/main/store/secrets/vault.js';
+import { COST } from '../../../src/main/store/secrets/vault-cost.js';
 import { decrypted, encryptionOf, sealOfArchive } from '../../../src/main/store/snapshots/encrypted.js';
 import { errorText } from '../../../src/shared/errors.js';
 import { english } from '../../../src/shared/text/index.js';
@@ -47,6 +48,10 @@ describe('secrets that were sealed with an undecoded passphrase file', { timeout
   });
 
   it('decrypts a snapshot without its kit', async () => {
+    // A snapshot does not record the cost of its key, which unit tests lower.
+    const lowered = { ...COST };
+    Object.assign(COST, { N: 2 ** 17 });
+    onTestFinished(() => void Object.assign(COST, lowered));
     const path = join(folder, 'binary.snap.enc');
     const salt = (await encryptionOf(path))?.kit ?? '';
     const seal = await storesWith('binary.key').withPassphrase('snapshot', path, (one) =>

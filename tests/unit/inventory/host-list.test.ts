@@ -244,12 +244,29 @@ describe('tables', () => {
       '70 levels',
     ],
     ['an output that contains itself', 'ips: &a\n  - *a\n  - *a\n', '70 levels'],
+    ['a merge of itself', 'a: &a\n  <<: [*a, *a]\n', '70 levels'],
+    ['repeated ranges', '10.0.[1:39].[1:250]\n'.repeat(100_000), 'the limit is 100000'],
+    [
+      'a host in 201 groups',
+      Array.from({ length: 200 }, (_, n) => `[g${n}]\n10.0.0.1\n`).join(''),
+      'the limit is 200',
+    ],
     ['open brackets', '['.repeat(1_000_000), '70 levels'],
     ['nested JSON', `${'['.repeat(10_000)}${']'.repeat(10_000)}`, '70 levels'],
     ['too many values', `[[${'1,'.repeat(1_000_000)}1]]`, 'the limit is 1000000'],
   ])('refuses %s, and names the limit', (_name, text, limit) => {
     expect(parseHostList(text).problems.map(({ message }) => english(message))).toEqual([
       expect.stringContaining(limit),
+    ]);
+  });
+
+  it('gives 300 hosts the variables of one anchor, and a later host those of its second definition', () => {
+    const merging = Array.from({ length: 300 }, (_, n) => `    h${n}.example.com: { <<: *login }\n`).join('');
+    const text = `all:\n  vars: { x: &login { ansible_user: ops } }\n  hosts:\n${merging}    a.example.com: &login { ansible_user: root }\n    b.example.com: *login\n`;
+    expect(parseHostList(text).hosts.map(({ user }) => user)).toEqual([
+      ...Array(300).fill('ops'),
+      'root',
+      'root',
     ]);
   });
 

@@ -1,10 +1,10 @@
 /** Lists the hosts in ~/.ssh/config for selection. */
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { groupBy } from '../../../shared/group-by.js';
 import type { SshConfigHost } from '../../../shared/ipc/index.js';
 import type { Text } from '../../../shared/text/index.js';
 import { defined } from '../../../shared/values/defined.js';
+import { blockFinder } from '../../../shared/values/ssh-patterns.js';
 import { type Evaluated, evaluate, expandTokens, wantsFinalPass } from './evaluate.js';
 import type { Section } from './match.js';
 import { type Block, readBlocks } from './read.js';
@@ -26,33 +26,12 @@ const namesOf = ({ sections }: Block): string[] =>
 const isPlain = ({ condition }: Section): boolean =>
   'patterns' in condition && !condition.patterns.some(isWildcard);
 
-/** Returns a text that every name which matches a pattern contains: the pattern's longest part without wildcards. */
-const literalPart = (pattern: string): string =>
-  pattern.split(/[*?]/).reduce((longest, part) => (part.length > longest.length ? part : longest));
-
-/** Returns texts of which a name must contain one for a block to matter. */
-function requiredParts(block: Block): string[] {
+/** Returns patterns of which a name must match one for a block to matter. */
+function patternsOf(block: Block): readonly string[] {
   const host = block.sections
     .map(({ condition }) => condition)
     .findLast((condition) => 'patterns' in condition);
-  return host === undefined || wantsFinalPass(block) ? [''] : host.patterns.map(literalPart);
-}
-
-/** Returns a function that finds the blocks that may apply to some names, in order. Evaluating all blocks for each host takes quadratic time. */
-function blockFinder(blocks: readonly Block[]): (...names: string[]) => Block[] {
-  const entries = blocks.flatMap((block, index) => requiredParts(block).map((part) => ({ part, index })));
-  const byPart = groupBy(entries, ({ part }) => part);
-  const lengths = [...new Set(entries.map(({ part }) => part.length))];
-  const partsOf = (name: string): string[] =>
-    lengths.flatMap((length) =>
-      Array.from({ length: name.length - length + 1 }, (_, at) => name.slice(at, at + length)),
-    );
-  return (...names) => {
-    const found = [...new Set(names.flatMap(partsOf))].flatMap((part) => byPart.get(part) ?? []);
-    return [...new Set(found.map(({ index }) => index))]
-      .sort((a, b) => a - b)
-      .flatMap((index) => blocks[index] ?? []);
-  };
+  return host === undefined || wantsFinalPass(block) ? ['*'] : host.patterns;
 }
 
 /** @param general the blocks with patterns that may apply to the host's address */
@@ -78,7 +57,7 @@ function hostOf(alias: string, found: Evaluated, general: readonly Block[]): Ssh
  */
 export function readSshConfig(path = join(homedir(), '.ssh', 'config')): SshConfigRead {
   const { blocks, notes } = readBlocks([path]);
-  const blocksFor = blockFinder(blocks);
+  const blocksFor = blockFinder(blocks, patternsOf);
   const hosts = [...new Set(blocks.flatMap(namesOf))].map((alias) => {
     // In ssh's final pass, Host patterns are matched against the address.
     const { address } = evaluate(blocksFor(alias), alias);

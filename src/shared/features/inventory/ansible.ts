@@ -27,6 +27,8 @@ const ADVERTISE = [
   'ip',
 ];
 const MAX_NESTING = 16;
+/** Of one host, with their ancestors. Resolving them takes time for each host. */
+const MAX_GROUPS = 200;
 
 /** Collects groups and hosts in any order, and resolves their variables at the end. */
 export class Inventory {
@@ -77,9 +79,12 @@ export class Inventory {
   /** Returns the hosts in the order of their first mention. */
   items(): Item[] {
     const lineages = new Map<string, string[]>();
-    const hosts = [...this.#hosts].flatMap(([name, host]) => {
+    const hosts: Item[] = [];
+    for (const [name, host] of this.#hosts) {
       const key = [...host.groups].join('\n');
       const groups = lineages.get(key) ?? this.#lineage(host.groups);
+      if (groups.length > MAX_GROUPS)
+        return [error(host.line, msg`${show(name)} is in too many groups: the limit is ${MAX_GROUPS}`)];
       lineages.set(key, groups);
       const inherited = groups.flatMap((group) => [...this.group(group).variables]);
       const variables = new Map(
@@ -89,10 +94,9 @@ export class Inventory {
         ]),
       );
       const ownGroups = [...host.groups].filter((group) => group !== 'all' && group !== 'ungrouped');
-      return itemsOf(host.line, name, variables).map((item) =>
-        'address' in item ? { ...item, groups, ownGroups } : item,
-      );
-    });
+      for (const item of itemsOf(host.line, name, variables))
+        hosts.push('address' in item ? { ...item, groups, ownGroups } : item);
+    }
     return [...this.#problems, ...hosts];
   }
 

@@ -1,7 +1,7 @@
 /** Hosts in OpenSSH's own forms: command lines, and configuration as `vagrant ssh-config` prints it. */
 import { groupBy } from '../../group-by.js';
 import { msg } from '../../text/message.js';
-import { matchesAny } from '../../values/ssh-patterns.js';
+import { blockFinder, matchesAny } from '../../values/ssh-patterns.js';
 import { error, type Item, warning } from './entries.js';
 
 /** Splits a line at spaces outside quotes. Backslashes are kept, since they separate the parts of Windows paths. */
@@ -93,10 +93,11 @@ export function readSshConfig(text: string): Item[] {
   const mentions = blocks.flatMap((block) =>
     block.patterns.filter((word) => !isPattern(word)).map((alias) => ({ alias, block })),
   );
+  const blocksFor = blockFinder(blocks, ({ patterns }) => patterns);
   const unused = new Set(general.slice(1));
   const hosts = [...groupBy(mentions, ({ alias }) => alias)].flatMap(([alias, own]) => {
     const options = new Map<string, string>();
-    for (const block of [...general, ...own.map((one) => one.block)].sort((a, b) => a.line - b.line)) {
+    for (const block of blocksFor(alias)) {
       if (!matchesAny(block.patterns, alias)) continue;
       unused.delete(block);
       for (const option of block.options) setOption(options, option);

@@ -1,4 +1,5 @@
 /** Host lists in JSON or YAML: Ansible inventories, the output of `ansible-inventory --list`, and Terraform outputs. */
+import { type Document, isAlias, type Node, visit } from 'yaml';
 import { msg } from '../../text/message.js';
 import { type Fields, fields, list } from '../../topology/lenient.js';
 import { MAX_TOKENS, PARSE_OPTIONS, parseGuarded, TOO_MANY_ELEMENTS } from '../../topology/source.js';
@@ -71,7 +72,28 @@ export function isStructured(text: string): boolean {
   return /^(\{|\[\s*($|["{[])|---$|%YAML|[\w.-]+:\s*(#.*|&\w+)?$|- +\w+: |(plugin|raftyard): )/.test(first);
 }
 
-/** Returns the value if it is within the limits. An alias counts as a copy, because the readers visit it as one. */
+/** Replaces each alias with its value, and returns the limit that this exceeds, if any. The parser's own way takes quadratic time. */
+function expandAliases(document: Document): Item | undefined {
+  const anchors = new Map<string, Node>();
+  let count = 0;
+  let exceeded: Item | undefined;
+  visit(document, {
+    Node(_key, node, path) {
+      // The path has a mapping and a pair for each level.
+      if (path.length > 2 * MAX_DEPTH) exceeded = EXCEEDED['too-deep'];
+      if (++count > MAX_TOKENS) exceeded = EXCEEDED['too-large'];
+      if (exceeded !== undefined) return visit.BREAK;
+      if (isAlias(node)) return anchors.get(node.source);
+      if (node.anchor !== undefined) anchors.set(node.anchor, node);
+      // A copy must not define the anchor again.
+      delete node.anchor;
+      return undefined;
+    },
+  });
+  return exceeded;
+}
+
+/** Returns the value if it is within the limits. */
 function withinLimits(value: unknown): { value: unknown } | Item {
   let count = 0;
   const exceeded = (item: unknown, depth: number): Item | undefined => {
@@ -94,7 +116,7 @@ function parse(text: string): { value: unknown } | Item {
     const parsed = parseGuarded(text, { ...PARSE_OPTIONS, merge: true, logLevel: 'silent' });
     if (typeof parsed === 'string') return EXCEEDED[parsed];
     const [first] = parsed.document.errors;
-    if (first === undefined) return withinLimits(parsed.document.toJS());
+    if (first === undefined) return expandAliases(parsed.document) ?? withinLimits(parsed.document.toJS());
     const message =
       first.code === 'TAB_AS_INDENT'
         ? msg`a tab is used for indentation; use spaces`
@@ -109,7 +131,7 @@ export function readStructured(text: string): Item[] {
   try {
     parsed = parse(text);
   } catch {
-    // Too many aliases, or too deep.
+    // An alias without an anchor, or a merge of something else than a mapping.
     return [error(1, msg`this is not valid JSON or YAML`)];
   }
   if (!('value' in parsed)) return [parsed];

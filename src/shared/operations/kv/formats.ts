@@ -107,6 +107,9 @@ export function valueProblem(format: ValueFormat, value: string): ValueProblem |
   return { line: lines.length, column: (lines.at(-1)?.length ?? 0) + 1, reason: found.reason };
 }
 
+/** Consul's default limit for a value. Parsing a longer one can take gigabytes. */
+const MAX_CHECKED = 512 * 1024;
+
 /** How much of a value is used to guess its format. */
 const SAMPLE = 4000;
 
@@ -135,6 +138,7 @@ export function formatOf(key: string, text: string, before: string | null = null
 
 /** Returns the warning to show before a value with a syntax error is written. @param before the value that it replaces */
 export function brokenValue(key: string, text: string, before: string | null): Message | null {
+  if (text.length > MAX_CHECKED) return null;
   const format = formatOf(key, text, before);
   const problem = valueProblem(format, text);
   if (format === 'text' || problem === null) return null;
