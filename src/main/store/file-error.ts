@@ -12,11 +12,12 @@ const REASONS: Readonly<Record<string, Message>> = {
   EISDIR: msg`it is a directory`,
 };
 
+export const reasonOf = ({ code, message }: NodeJS.ErrnoException): Text => REASONS[code ?? ''] ?? message;
+
 /** Converts a file system error to a RaftyardError. @param what the failed operation: `a.yaml cannot be read` */
 export function fileError(what: Text, error: unknown): RaftyardError {
   if (error instanceof RaftyardError) return error;
-  const { code, message } = error as NodeJS.ErrnoException;
-  return new RaftyardError('io', msg`${what}: ${REASONS[code ?? ''] ?? message}`, { cause: error });
+  return new RaftyardError('io', msg`${what}: ${reasonOf(error as Error)}`, { cause: error });
 }
 
 const failing =

@@ -1,9 +1,10 @@
 /** Reads a user's file up to its limit. The bytes are counted while reading, because pipes and devices do not report their size. */
 import { closeSync, createReadStream, openSync, readSync } from 'node:fs';
 import type { Readable } from 'node:stream';
+import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
 import { decodeText, FILE_KINDS, type FileKind, tooLarge } from '../../shared/user-files.js';
-import { fileError } from './file-error.js';
+import { reasonOf } from './file-error.js';
 
 const CHUNK_BYTES = 64 * 1024;
 
@@ -26,7 +27,8 @@ export async function readBytes(file: string, kind: FileKind, stream?: Readable)
     }
     return Buffer.concat(chunks);
   } catch (error) {
-    throw fileError(msg`cannot read ${file}`, error);
+    if (error instanceof RaftyardError) throw error;
+    throw new RaftyardError('io', msg`cannot read ${file}: ${reasonOf(error as Error)}`, { cause: error });
   }
 }
 

@@ -9,7 +9,7 @@ it('takes the first line of the output', async () => {
 it.each([
   ['echo hunter2; exit 3', 'the passphrase command failed with status 3'],
   ['true', 'the passphrase command printed no passphrase'],
-  ['head -c 200000 /dev/zero 2>/dev/null', 'the passphrase command printed too much'],
+  ['head -c 200000 /dev/zero 2>/dev/null', 'the passphrase command printed too much: the limit is 64 KiB'],
 ])('reports %s without repeating it', async (command, message) => {
   await expect(passphraseFrom(command, false)).rejects.toMatchObject({ code: 'secrets-needed', message });
 });

@@ -115,9 +115,8 @@ describe('validate', () => {
       return join(folder, name);
     };
     for (const [path, what] of [
-      [bytes('wide.raftyard', Buffer.from('\ufeffraftyard: 1\n', 'utf16le')), 'is not UTF-8 text'],
       [bytes('latin.raftyard', Buffer.from('raftyard: 1\nname: caf\xe9\n', 'latin1')), 'is not UTF-8 text'],
-      ['/dev/zero', 'is too large to read'],
+      ['/dev/zero', 'is too large: the limit is 4 MiB'],
     ] as const) {
       const ran = await raftyard(['validate', path]);
       expect(ran.code, path).toBe(1);

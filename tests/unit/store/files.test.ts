@@ -68,10 +68,10 @@ describe('a topology file', () => {
         (error: Error) => error.message.replace(join(home, '/'), ''),
       );
     expect(await refused('notes.txt')).toBe('notes.txt does not end in .raftyard, .yaml or .yml');
-    expect(await refused('large.yaml')).toBe('large.yaml is too large for a topology document');
-    expect(await refused('huge.yaml')).toBe('huge.yaml is too large for a topology document');
-    expect(await refused('wide.yaml')).toBe('wide.yaml is not UTF-8 text');
-    expect(await refused('latin.yaml')).toBe('latin.yaml is not UTF-8 text');
+    expect(await refused('large.yaml')).toBe('large.yaml is too large: the limit is 4 MiB');
+    expect(await refused('huge.yaml')).toBe('huge.yaml is too large: the limit is 4 MiB');
+    expect(await readTopologyFile(at('wide.yaml'))).toBe(GOOD);
+    expect(await refused('latin.yaml')).toBe('latin.yaml is not UTF-8 text: line 1 has invalid bytes');
     expect(await refused('folder.yaml')).toBe('cannot read folder.yaml: it is a directory');
     expect(await refused('pipe.yaml')).toBe('cannot read pipe.yaml: it is not a file');
     expect(await refused('missing.yaml')).toBe('cannot read missing.yaml: no such file');

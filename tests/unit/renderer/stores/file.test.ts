@@ -114,7 +114,7 @@ describe('an unedited document', () => {
     ['is empty', ''],
     ['has conflict markers', `<<<<<<< HEAD\n${BASE}`],
     ['is another cluster', withNewId(BASE)],
-    ['is not UTF-8', Buffer.from([0xff, 0xfe])],
+    ['is not UTF-8', Buffer.from([0x6e, 0xe4])],
   ])('stays while its file %s', async (_, content) => {
     writeFileSync(path, content);
     await checkFile();
