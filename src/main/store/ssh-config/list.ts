@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import type { SshConfigHost } from '../../../shared/ipc/index.js';
 import type { Text } from '../../../shared/text/index.js';
 import { defined } from '../../../shared/values/defined.js';
-import { type Evaluated, evaluate, expandTokens } from './evaluate.js';
+import { blockFinder } from '../../../shared/values/ssh-patterns.js';
+import { type Evaluated, evaluate, expandTokens, wantsFinalPass } from './evaluate.js';
 import type { Section } from './match.js';
 import { type Block, readBlocks } from './read.js';
 
@@ -25,7 +26,15 @@ const namesOf = ({ sections }: Block): string[] =>
 const isPlain = ({ condition }: Section): boolean =>
   'patterns' in condition && !condition.patterns.some(isWildcard);
 
-/** @param general the blocks with patterns */
+/** Returns patterns of which a name must match one for a block to matter. */
+function patternsOf(block: Block): readonly string[] {
+  const host = block.sections
+    .map(({ condition }) => condition)
+    .findLast((condition) => 'patterns' in condition);
+  return host === undefined || wantsFinalPass(block) ? ['*'] : host.patterns;
+}
+
+/** @param general the blocks with patterns that may apply to the host's address */
 function hostOf(alias: string, found: Evaluated, general: readonly Block[]): SshConfigHost {
   const { address, user, port } = found;
   const expand = (text: string): string =>
@@ -48,16 +57,12 @@ function hostOf(alias: string, found: Evaluated, general: readonly Block[]): Ssh
  */
 export function readSshConfig(path = join(homedir(), '.ssh', 'config')): SshConfigRead {
   const { blocks, notes } = readBlocks([path]);
-  const order = new Map(blocks.map((block, index) => [block, index]));
-  // Evaluate only a name's own blocks and the general ones; a configuration may have 1,500 plain Host blocks.
-  const general = blocks.filter((block) => !block.sections.some(isPlain));
-  const byName = new Map<string, Block[]>();
-  for (const block of blocks)
-    for (const name of namesOf(block)) byName.set(name, [...(byName.get(name) ?? []), block]);
-  const hosts = [...byName].map(([alias, own]) => {
-    const mine = [...new Set([...own, ...general])];
-    mine.sort((a, b) => (order.get(a) ?? 0) - (order.get(b) ?? 0));
-    return hostOf(alias, evaluate(mine, alias), general);
+  const blocksFor = blockFinder(blocks, patternsOf);
+  const hosts = [...new Set(blocks.flatMap(namesOf))].map((alias) => {
+    // In ssh's final pass, Host patterns are matched against the address.
+    const { address } = evaluate(blocksFor(alias), alias);
+    const general = blocksFor(address).filter((block) => !block.sections.some(isPlain));
+    return hostOf(alias, evaluate(blocksFor(alias, address), alias), general);
   });
   return { hosts, notes };
 }
