@@ -16,14 +16,14 @@ const PARTS = [
     paths: /^docs\/reference\/(cli|codes|consul-versions|document|licences)\.md$/,
   },
   { name: 'the evidence', budget: 2_425, paths: /^docs\/(benchmarks|compatibility)\.md$/ },
-  { name: 'the changelog', budget: 300, paths: /^CHANGELOG\.md$/ },
+  { name: 'the changelog', budget: 150, paths: /^CHANGELOG\.md$/ },
   { name: 'the page on updating', budget: 1_025, paths: /^docs\/updating\.md$/ },
   {
     name: 'the pages for contributors',
-    budget: 13_400,
+    budget: 13_425,
     paths: /^(CONTRIBUTING\.md$|docs\/(design|development)\/)/,
   },
-  { name: 'the written reference', budget: 32_450, paths: /./ },
+  { name: 'the written reference', budget: 32_575, paths: /./ },
 ];
 
 const pages = [

@@ -3,7 +3,7 @@
  * does not load the planner. Every member is required: `null` states that a capability has nothing to do there.
  */
 
-/** Core calls the capabilities in this order. It determines the order of steps, and therefore plan IDs: add new names at the end. */
+/** Core calls the capabilities in this order. It determines the order of steps: add new names at the end. */
 export const CAPABILITY_NAMES = [
   'port-guard',
   'dns',
@@ -19,7 +19,7 @@ export type Parts<Part> = Readonly<Record<CapabilityName, Part>>;
 
 /**
  * Returns one member of every capability that implements it.
- * @param first goes before the others, where released plans or exports have that order
+ * @param first goes before the others
  */
 export function hooks<Part, Member extends keyof Part>(
   parts: Parts<Part>,

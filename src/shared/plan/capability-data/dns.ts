@@ -53,7 +53,7 @@ interface RunningContainer {
   readonly stopSeconds?: number;
 }
 
-/** Facts that count in a plan's ID only through its steps and issues, because saved plans of releases lack them. */
+/** Facts that count in a plan's ID only through its steps and issues. */
 interface Surroundings {
   /** The DNS servers in the host's resolv.conf, including those on loopback. */
   readonly nameServers?: readonly string[];
