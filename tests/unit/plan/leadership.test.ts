@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { leadershipOf } from '../../../src/shared/plan/cluster/leadership.js';
 import type { ContainerFacts, Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
+import { SCRIPT_VALUES } from '../../../src/shared/plan/host/earlier-script.js';
 import { blockingIssues, changeCount, isConverged, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
@@ -158,15 +159,30 @@ describe('without a leader', () => {
     expect(stepsOfKind(plan, 'container-start').map(({ node }) => node)).toEqual(['node1', 'node3']);
   });
 
-  it('of three stopped servers without a restart policy, only the one with the new files is replaced', () => {
+  it.each([
+    ['an open record and the script of a successor', { isOpen: true, script: newer }, ['node2']],
+    ['these two, after a further edit', { isOpen: true, script: { ...newer, raftMultiplier: 2 } }, ['node2']],
+    ['only an open record', { isOpen: true, script: topology }, []],
+    ['only the script of a successor', { isOpen: false, script: newer }, []],
+  ])('a stopped server without a restart policy is replaced or not, with %s', (_name, left, expected) => {
     const found = facts(unwatched);
-    const { workdir } = appliedFacts(newer, bare, planApply(newer, bare))['docker02'] as ReachableFacts;
+    const second = found['docker02'] as ReachableFacts;
+    const script = desiredNodes(left.script)[1]?.files[0]?.content ?? '';
+    const scriptValues = script.split('\n').filter((line) => new RegExp(SCRIPT_VALUES).test(line));
+    const record = {
+      run: 'r',
+      who: 'ann',
+      at: '2026-01-01',
+      operation: 'apply',
+      hosts: ['docker02'],
+    } as const;
+    const work = [{ ...record, state: left.isOpen ? 'stopped' : 'closed' } as const];
     const plan = planApply(newer, {
       ...found,
-      docker02: { ...(found['docker02'] as ReachableFacts), workdir },
+      docker02: { ...second, work, workdir: { ...second.workdir, scriptValues } },
     });
-    expect(replaced(plan)).toEqual(['node2']);
-    expect(stepsOfKind(plan, 'container-start').map(({ node }) => node)).toEqual(['node1', 'node3']);
+    expect(replaced(plan)).toEqual(expected);
+    expect(stepsOfKind(plan, 'container-start')).toHaveLength(3 - expected.length);
   });
 
   it('stopped servers whose only difference is the restart policy are only started', () => {

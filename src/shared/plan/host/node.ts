@@ -24,6 +24,7 @@ import { addRejoin, type Refused, refusedBlocker } from '../cluster/rejoin-age.j
 import { hasFiles } from '../cluster/restart-files.js';
 import { containerNeed } from '../cluster/steps.js';
 import type { ContainerFacts, Facts, ReachableFacts } from '../facts.js';
+import { openAmong } from '../open-work/rules.js';
 import type { PlanOptions } from '../options.js';
 import { addReload, certificateNeed } from '../security/certificates.js';
 import { addSecretFiles, secretNeeds, startedWithoutToken } from '../security/secrets.js';
@@ -190,30 +191,29 @@ function withOwnReasons(input: HostInput, existing: ContainerFacts | undefined, 
 
 /**
  * Returns whether a recreation was interrupted after it had stopped the old container, which may not start with the new files. A recreation
- * writes the successor's start script, turns the restart policy off, stops the container, and renames it. The policy alone proves nothing,
- * because users turn it off too.
+ * opens a record, writes the successor's start script, turns the restart policy off, stops the container, and renames it. The policy alone
+ * proves nothing, because users turn it off too.
  */
-function isHalfReplaced({ node, facts, keepsScript }: HostInput, existing: ContainerFacts): boolean {
-  const [script] = node.files;
+function isHalfReplaced(node: DesiredNode, facts: ReachableFacts, existing: ContainerFacts): boolean {
   const isSetAside = existing.name === backupContainerName(node.container.name);
-  const isOutdated = existing.labels[CONFIG_LABEL] !== node.container.labels[CONFIG_LABEL];
-  const hasNewScript = keepsScript || (script && digestAt(facts, script.path) === sha256Hex(script.content));
-  const wasStoppedForIt = existing.restart === 'no' && isOutdated && hasNewScript === true;
+  const wasInterrupted = openAmong(facts.work ?? []).length > 0;
+  const scriptLabel = facts.workdir.scriptValues?.find((line) => line.includes(`${CONFIG_LABEL}=`));
+  const hasSuccessorScript = scriptLabel?.includes(`=${existing.labels[CONFIG_LABEL]}`) === false;
+  const wasStoppedForIt = existing.restart === 'no' && wasInterrupted && hasSuccessorScript;
   return !existing.running && (isSetAside || wasStoppedForIt);
 }
 
 /** Returns what is planned for a container: without a leader it is only started, unless a user typed the cluster's name. */
 function allowed(
-  input: HostInput,
+  { node, facts }: HostInput,
   existing: ContainerFacts | undefined,
   wanted: Wanted,
   options: NodeOptions,
 ): Wanted {
-  const { node, facts } = input;
   if (wanted.need !== 'replace' || existing === undefined) return wanted;
   if (options.leadership !== 'leaderless' || options.withoutLeader === node.clusterName) return wanted;
   if (hasLostAddress(node, facts, existing)) return wanted;
-  if (isHalfReplaced(input, existing)) return wanted;
+  if (isHalfReplaced(node, facts, existing)) return wanted;
   return { need: existing.running ? 'none' : 'start', why: [], held: wanted.why };
 }
 
