@@ -2,6 +2,7 @@
 import { deepEqual } from 'fast-equals';
 import { areSplit } from '../probes/raft.js';
 import { type Reading, visibleIn } from '../reading.js';
+import { isMessage } from '../text/index.js';
 import {
   answers,
   type DatacenterEvidence,
@@ -140,6 +141,8 @@ export function bestReading<T>(
  */
 export function reuse<T>(before: unknown, after: T): T {
   if (deepEqual(before, after)) return before as T;
+  // A plain copy of a message would never equal the next one, which has a class.
+  if (isMessage(after)) return after;
   if (typeof before !== 'object' || typeof after !== 'object' || before === null || after === null)
     return after;
   if (Array.isArray(after)) {

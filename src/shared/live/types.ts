@@ -159,7 +159,6 @@ export type LiveProblemCode =
   | 'redeploy-stalled'
   | 'host-unreachable'
   | 'docker-unavailable'
-  // No longer reported, but part of the released JSON schema.
   | 'wan-cut'
   | 'certificate-ends'
   | 'token-needed'

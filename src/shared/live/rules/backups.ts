@@ -35,7 +35,7 @@ const noneSaved = (datacenter: string) => msg`this computer has saved none of ${
 
 /** Returns whether a note on what was not checked says only that this computer has no snapshot. */
 export const isLackOfSnapshots = ({ message, datacenter }: LiveProblem): boolean =>
-  deepEqual(message.values.at(-1), noneSaved(datacenter));
+  deepEqual(structuredClone(message.values.at(-1)), structuredClone(noneSaved(datacenter)));
 
 /** A cluster that Raftyard does not manage may have backups of its own. */
 const noneHere = (datacenter: string, automatic: readonly unknown[] = []) =>
