@@ -278,3 +278,12 @@ describe('tables', () => {
     expect(hosts(`name,ip\na,10.0.0.1\n${'\0'.repeat(count)}`)).toEqual(['a 10.0.0.1']);
   });
 });
+
+it('reads a YAML inventory that ends with a line of dashes', () => {
+  expect(parseHostList('---\nall:\n  hosts:\n    10.0.0.1:\n---\n').hosts).toHaveLength(1);
+});
+
+it('does not count a range in a variable as addresses', () => {
+  const lines = Array.from({ length: 20 }, (_, n) => `10.0.0.${n + 1} ports=[1024:65535]`);
+  expect(parseHostList(`[web]\n${lines.join('\n')}\n`).hosts).toHaveLength(20);
+});

@@ -61,6 +61,8 @@ const NOT_A_HOST =
 function hasTooManyInRanges(text: string): boolean {
   let count = 0;
   for (const [word] of text.matchAll(/[^\s"',;|]+/g)) {
+    const isOtherVariable = /^(?!\w*host)\w+=/i.test(word);
+    if (isOtherVariable) continue;
     const words = expandRanges(word, MAX_HOSTS);
     count += words === 'too-many' ? MAX_HOSTS : words === 'invalid' ? 0 : words.length - 1;
     if (count > MAX_IN_RANGES) return true;

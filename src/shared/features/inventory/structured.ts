@@ -113,7 +113,12 @@ function parse(text: string): { value: unknown } | Item {
     // JSON may be indented with tabs, which YAML forbids.
     return withinLimits(JSON.parse(text));
   } catch {
-    const parsed = parseGuarded(text, { ...PARSE_OPTIONS, merge: true, logLevel: 'silent' });
+    // A last line of dashes begins a second document, which is empty.
+    const parsed = parseGuarded(text.trimEnd().replace(/\n---$/, ''), {
+      ...PARSE_OPTIONS,
+      merge: true,
+      logLevel: 'silent',
+    });
     if (typeof parsed === 'string') return EXCEEDED[parsed];
     const [first] = parsed.document.errors;
     if (first === undefined) return expandAliases(parsed.document) ?? withinLimits(parsed.document.toJS());
