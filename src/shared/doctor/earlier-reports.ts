@@ -31,7 +31,8 @@ function withCatalog(evidence: InspectedEvidence): InspectedEvidence {
     if (onlyAtAgent === undefined) return [];
     return { node, services: UNREAD, unsynced: complete({ onlyAtAgent, onlyInCatalog: [] }, 0) };
   });
-  return { ...evidence, catalog: { datacenters: [], agents, hosts: [], resolved: UNREAD } };
+  const datacenters = evidence.datacenters.map(({ name }) => ({ name, nodes: UNREAD, instances: UNREAD }));
+  return { ...evidence, catalog: { datacenters, agents, hosts: [], resolved: UNREAD } };
 }
 
 /** Releases without `troubled` read the services with a critical check, whose tags they numbered, and the rest of the catalog without tags. */

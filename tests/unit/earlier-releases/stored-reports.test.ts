@@ -1,6 +1,7 @@
 /** This version reads the reports that `doctor` of earlier releases saved. */
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { evaluate } from '../../../src/shared/doctor/index.js';
 import { parseReport } from '../../../src/shared/doctor/report.js';
 import { renderMessages } from '../../../src/shared/text/index.js';
 import { raftyard } from '../cli/fake-io.js';
@@ -17,6 +18,11 @@ describe.each([
   it('is read whole', () => {
     const { evidence, mutes } = json(REPORT);
     expect(renderMessages(parseReport(text(REPORT), REPORT))).toMatchObject({ evidence, mutes });
+  });
+
+  it('does not complain of a reading that its release never took', () => {
+    const { unchecked } = evaluate(parseReport(text(REPORT), REPORT).evidence);
+    expect(JSON.stringify(renderMessages(unchecked))).not.toContain('the addresses of instances');
   });
 
   it('has the same cause', async () => {

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { withTokenOf } from '../../../src/shared/capabilities/scheduled-snapshots/desired/script.js';
 import { desiredNodes, snapshotPaths } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
@@ -191,4 +192,8 @@ describe('the timer for daily snapshots', () => {
       2,
     );
   });
+});
+
+it('gives timers a listener check that never seeks in the socket table', () => {
+  expect(withTokenOf('/token', 'true')).not.toContain('< "$list"');
 });

@@ -7,7 +7,7 @@ const holderShape = z.object({
   who: z.string(),
   since: z.string(),
   why: z.string().optional(),
-  /** Absent in locks of earlier versions, as is `process`: whether their run has ended cannot be verified. */
+  /** Without it or `process`, whether the run has ended cannot be verified. */
   nonce: z.string().optional(),
   process: processIdentity.optional(),
 });
