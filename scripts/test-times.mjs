@@ -4,6 +4,9 @@
  * npm run test:times -- FILE: first updates tests/times.json from the runs that RAFTYARD_TEST_TIMES=FILE has recorded.
  *
  *   --scale N  multiplies the runs' times by N, instead of comparing them with the recorded ones; use 1 on two 2 GHz cores
+ *
+ * Without it, the factor is the median of recorded time ÷ measured time, over the run's files of at least five seconds. To renew all times,
+ * record the whole `test:all`.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { main, Stop } from './lib/run.mjs';

@@ -13,6 +13,13 @@
  * Tests run one part at a time: all practice hosts together get one share of the processor, so busy unit tests would make the stories
  * miss their deadlines. Lint has no deadlines, and runs beside the first parts at a low priority. RAFTYARD_TEST_RETRY=off disables retries.
  * The first failed part ends the run. The last line is `N passed, N failed`; exits with 1 on any failure.
+ *
+ * The test of the guide's Caddy setup needs micromamba. Without that tool, the upgrade from Consul 1.7.3 and the installations on other
+ * versions of Node are skipped. Adoption with the WAL needs `--consul` 1.15 to 1.19, and its upgrade a second, older file.
+ *
+ * Without a registry, the tests use a CoreDNS that has no failover (docs/design/practice-hosts.md). With a current `coredns` in `PATH`, they
+ * also cover a failing upstream server, and excuse no failed lookup while a server restarts. The resolver's tests and benchmark compile the
+ * programs in tests/lookups with gcc, musl-gcc and Go, which they install on Debian.
  */
 import { constants } from 'node:os';
 import { asVariable } from './lib/consul-files.mjs';

@@ -1,6 +1,16 @@
 /**
  * What host and app tests leave out to save processor time; `take-shortcuts.ts` sets this before each of their files. Stories, compatibility
- * stories and the lifecycle runs take no shortcut.
+ * stories and the lifecycle runs take no shortcut. To do without one:
+ *
+ * - A wiped host has firewalld stopped. Call `withFirewalld()` at the top of the file, under `if (more.MORE)` if CI does not need it.
+ * - `raftyard()` runs the command in the test's process. Spawn `bin/raftyard.js` instead, as for signals, pipes and leaked secrets.
+ * - In CI, `applyTo()` inspects the hosts once, as `--yes` does. Call `plan()` and `apply()` of `operationsOn()` instead. `test:more` and
+ *   the app confirm every plan.
+ * - Vaults that this process creates have a low scrypt cost. Let the app or a spawned command create the vault instead.
+ *
+ * A test saves more time if it shares one SSH connection per file, queries firewalld over D-Bus, kills containers that ignore SIGTERM, gives
+ * `ssh-keygen` `-a 1` with a passphrase, adds `SHORT_TIMERS` if servers join or leave, and uses `firstNodes` or `serverAndClient` unless it is
+ * about quorum. List a long file under `LONG` in vitest.config.ts.
  */
 export const shortcuts = {
   /** A wiped host has firewalld stopped, which halves its work in an apply or a destroy. */
