@@ -8,6 +8,9 @@
  *   --out FOLDER      receives the results and logs
  *   --without-doctor  only produces and repairs an incident, to test a new one
  *
+ * Each incident declares its cause, which is model-labelled. The first finding of `doctor` must be that cause. After `doctor --fix`, the
+ * printed commands or the incident's own repair, both Consul and `doctor` must show a healthy cluster.
+ *
  * With `--blind SET`, it produces a set of tests/incidents/blind instead, and saves what `doctor` and `status` say without judging it. Read
  * summary.md in test-results/blind-SET, which also has the reports and the agents' logs beside each declared cause. `--lanes N` runs N
  * incidents at a time, on three hosts each. This needs Consul 1.16, and `apt-get` with the packages of Debian 12.

@@ -14,6 +14,23 @@
  * miss their deadlines. Lint has no deadlines, and runs beside the first parts at a low priority. RAFTYARD_TEST_RETRY=off disables retries.
  * The first failed part ends the run. The last line is `N passed, N failed`; exits with 1 on any failure.
  *
+ * On two cores, more lanes do not help: use `--part` and `--shard` on several machines. `npm run test:unit -- --sequence.seed N` runs the
+ * unit files in the shuffled order of that seed; with VITEST_MAX_WORKERS=1, the order is exact.
+ *
+ * These variables also apply when you call Vitest directly:
+ *
+ *   RAFTYARD_TEST_CONSUL      the same as `--consul`
+ *   RAFTYARD_TEST_WAL=1       tests with the WAL log store, given a binary of Consul 1.15 to 1.19
+ *   RAFTYARD_TEST_RANGE       the practice range's name; RAFTYARD_KEEP_RANGE=1 keeps it for the next run
+ *   RAFTYARD_TEST_SUITE       the hosts' Debian release; use a separate range
+ *   RAFTYARD_TEST_LANES       how many files run at a time, each on its own range
+ *   RAFTYARD_GENERATED_RUNS   inputs per property
+ *   RAFTYARD_GENERATED_SEED   their seed, or `new`
+ *   RAFTYARD_TEST_BUCKET      a real S3 server
+ *   RAFTYARD_TEST_PROMETHEUS  another Prometheus binary
+ *   RAFTYARD_ELECTRON         the Electron executable
+ *   VITEST_MAX_WORKERS        how many files of unit tests run at a time; `--maxWorkers` does not override vitest.config.ts
+ *
  * The test of the guide's Caddy setup needs micromamba. Without that tool, the upgrade from Consul 1.7.3 and the installations on other
  * versions of Node are skipped. Adoption with the WAL needs `--consul` 1.15 to 1.19, and its upgrade a second, older file.
  *
