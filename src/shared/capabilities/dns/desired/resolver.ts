@@ -26,7 +26,7 @@ export const DNSMASQ_FILES = '/etc/dnsmasq.conf /etc/dnsmasq.d /etc/NetworkManag
 /** Prints the servers to which dnsmasq forwards every name, as `server=ADDRESS`. */
 export const DNSMASQ_SERVERS = `grep -rhs '^server=[0-9]' ${DNSMASQ_FILES}`;
 
-/** A name that the resolver answers by itself, which shows that it can be reached whatever the state of Consul. */
+/** A name that the resolver answers by itself. It tests only the resolver, whose restart would not help while Consul or an upstream server is down. */
 export const RESOLVER_OWN_NAME = 'resolver.raftyard.internal';
 
 export const LOCAL_AGENT = `127.0.0.1:${AGENT_DNS_PORT}`;
@@ -54,6 +54,11 @@ export function resolverPaths(clusterId: string) {
   };
 }
 
+/**
+ * A new key is also a field of `DesiredResolver`, which index.ts fills, and a setting under `dns` in settings-groups.ts, with
+ * `visible: dnsHas('resolver')` and a row in `REQUIRES` of setting-effects.test.ts. `checkResolver` must name it, and the main process's
+ * dns/lookup.ts must know it if it changes which names resolve. Without the key, the Corefile must stay the same.
+ */
 export interface CorefileSettings {
   /** The address of Docker's bridge; undefined while an agent still listens there. */
   readonly bridge: string | undefined;

@@ -8,7 +8,12 @@ import type { InspectedContainer } from './types.js';
 
 const PROBES = ['http', 'https', 'tcp', 'grpc'];
 
-/** The check types to which each setting applies. */
+/**
+ * The check types to which each setting applies. A check's new label also belongs in `CheckDefinition` and, unless it is a switch, in `RULES`
+ * of checks.ts, which validates it and refuses credentials. A field that older agents refuse belongs in src/registrar/unknown-fields.ts.
+ * Any other label belongs in `KNOWN` and mapping.ts. Each becomes metadata unless meta.ts excludes it, and needs a case in
+ * tests/unit/container-labels and an entry in docs/reference/container-labels.md.
+ */
 const CHECK_SETTINGS: ReadonlyMap<string, readonly string[]> = new Map([
   ...[...PROBES, 'ttl'].map((type): [string, string[]] => [`check_${type}`, [type]]),
   ['check_http_method', ['http']],
