@@ -7,6 +7,9 @@ const SECTION = /(<!-- generated: (\S+) -->\n)[\s\S]*?(<!-- end generated -->)/g
 /** An option that at least this many commands have is described once. */
 const SHARED = 3;
 
+/** The arguments that the page's introduction describes. */
+const IN_INTRODUCTION = ['file', 'archive'];
+
 const EXITS = {
   good: 'Success',
   failed: 'Failure or partial failure',
@@ -49,10 +52,7 @@ const ERRORS = {
 
 /** A unit test compares these names with the variables that the source reads. */
 export const ENVIRONMENT = [
-  [
-    'RAFTYARD_HOME',
-    'Data directory: vault, snapshots, journals and logs. Default: `~/.local/share/raftyard` (Linux), `~/Library/Application Support/raftyard` (macOS), `%APPDATA%\\raftyard` (Windows)',
-  ],
+  ['RAFTYARD_HOME', 'The [data directory](../install.md#files-on-this-computer)'],
   ['RAFTYARD_DOCUMENT', 'Document to use if you name none in a command'],
   ['RAFTYARD_VAULT', 'Default for `--vault`'],
   [
@@ -147,20 +147,36 @@ function commandSections(program, groups) {
     const family = /^(--vault|--kit-passphrase)/.exec(long)?.[1];
     return code(family === undefined ? long : `${family}*`);
   };
+  const usageOf = (command) => help.commandUsage(command).replace('raftyard ', '').replace(' [options]', '');
+  /** The first command that has each line of an option. */
+  const firstWith = new Map();
+  /** Returns the lines of a command's options. Several that an earlier command has described become one reference to it. */
+  const optionLines = (command) => {
+    const name = usageOf(command).replace(/ [[<].*/, '');
+    const lines = optionsOf(command)
+      .filter((option) => !isShared(option))
+      .map((option) => {
+        const label = `${code(option.flags)}${option.mandatory ? ' (required)' : ''}`;
+        const text = `- ${label}: ${describe(option)}`;
+        if (!firstWith.has(text)) firstWith.set(text, name);
+        return { label, text, source: firstWith.get(text) };
+      });
+    const texts = lines.map(({ text, source }) => {
+      const labels = lines.filter((line) => line.source === source).map(({ label }) => label);
+      return source === name || labels.length === 1 ? text : `- ${labels.join(', ')}: As in ${code(source)}`;
+    });
+    return [...new Set(texts)];
+  };
   const entry = (command) => {
     const names = [...new Set(optionsOf(command).filter(isShared).flatMap(sharedName))];
     const items = [
       ...command.registeredArguments
-        .filter((argument) => argument.name() !== 'file')
+        .filter((argument) => !IN_INTRODUCTION.includes(argument.name()))
         .map((argument) => `- ${code(argument.name())}: ${help.argumentDescription(argument)}`),
-      ...optionsOf(command)
-        .filter((option) => !isShared(option))
-        .map(
-          (option) => `- ${code(option.flags)}${option.mandatory ? ' (required)' : ''}: ${describe(option)}`,
-        ),
+      ...optionLines(command),
       ...(names.length === 0 ? [] : [`- [Shared options](#shared-options): ${names.join(', ')}`]),
     ];
-    const usage = help.commandUsage(command).replace('raftyard ', '').replace(' [options]', '');
+    const usage = usageOf(command);
     return [`**${code(usage)}**: ${help.commandDescription(command)}.`, items.join('\n')].join('\n\n').trim();
   };
   return {

@@ -7,7 +7,8 @@ const PAGES = {
 
 Each finding of [\`raftyard doctor\`](../guide/en/when-it-breaks.md) has one of the codes on this page. Faults that can cause other
 faults are listed first. The column **Error text** quotes the messages that Consul, Docker or Linux prints when the problem occurs. The same message
-can appear under several codes, because it can have several causes.
+can appear under several codes, because it can have several causes. A row with such a message also has the next step; \`doctor --verbose\`
+prints that of every finding.
 
 A fault marked with † is [only a risk](doctor.md#faults-and-risks) if \`doctor\` sees no harm from it. You can mute it in that case. [中文](codes.zh.md)`,
     sections: ['Faults', 'Risks', 'Notes'],
@@ -18,7 +19,7 @@ A fault marked with † is [only a risk](doctor.md#faults-and-risks) if \`doctor
     path: 'docs/reference/codes.zh.md',
     intro: `# 诊断代码
 
-[\`raftyard doctor\`](../guide/zh/when-it-breaks.md) 的每项诊断结果都带有以下代码之一。故障按从根本到表面的顺序排列。最后一列是 Consul、Docker 或系统此时输出的报错，同一条报错可能有多种原因。
+[\`raftyard doctor\`](../guide/zh/when-it-breaks.md) 的每项诊断结果都带有以下代码之一。故障按从根本到表面的顺序排列。最后一列是 Consul、Docker 或系统此时输出的报错，同一条报错可能有多种原因。带有报错的行还给出了处理方法；\`doctor --verbose\` 会输出每项诊断结果的处理方法。
 
 带 † 的故障在 \`doctor\` 未观察到实际影响时[只算风险](doctor.md#faults-and-risks)（英文），此时可以屏蔽。[English](codes.md)`,
     sections: ['故障', '风险', '提示'],
@@ -41,7 +42,10 @@ export async function referenceOf(load) {
       const tables = [FAULT_CODES, RISK_CODES, NOTE_CODES].map((codes, at) => {
         const rows = Object.entries(codes).map(([code, { title, next, errors, canBeRisk }]) => [
           `\`${code}\`${canBeRisk ? ' †' : ''}`,
-          escaped(`${format(title, language)}${stop}${format(next, language)}`),
+          // Whoever has only Consul's error needs the next step. Other codes come from a finding, which prints its own.
+          escaped(
+            `${format(title, language)}${stop}${errors.length > 0 ? format(next, language) : ''}`.trim(),
+          ),
           errors.map((error) => `\`${error.replaceAll('|', '\\|')}\``).join('<br>'),
         ]);
         return `## ${sections[at]}\n\n${[head, head.map(() => '---'), ...rows].map(row).join('\n')}`;
