@@ -42,18 +42,26 @@ function ciNote(file: string): string {
 }
 
 describe('docs/security.md', () => {
-  const text = read('docs/security.md');
+  const claims = all(read('docs/security.md').replace(/^.*?^## SSH$/ms, ''), /^- (.*(?:\n {2}.*)*)/gm).map(
+    (claim) => claim.replaceAll('\n  ', ' ').replace(/\[([^\]]*)\]\([^)]*\)/g, '$1'),
+  );
+  /** The test files of each claim, by the claim's first words. */
+  const tests: Record<string, string[]> = JSON.parse(read('docs/security-tests.json'));
 
-  it('names a test for every claim', () => {
-    const claims = all(text, /^(\| (?!Claim ).*)/gm);
+  it('has tests for every claim, in the same order', () => {
     expect(claims.length).toBeGreaterThan(30);
-    for (const claim of claims) expect(claim).toMatch(/ \| `tests\/[\w/-]+\.test\.ts`/);
+    const tested = Object.keys(tests).filter((start) => tests[start]?.length);
+    expect(claims.map((claim) => tested.find((start) => claim.startsWith(start)) ?? claim)).toEqual(
+      Object.keys(tests),
+    );
   });
 
-  it('marks exactly the tests that CI leaves out', () => {
-    const cited = [...text.matchAll(/`(tests\/[\w/-]+\.test\.ts)`(?: \(([^)]*)\))?/g)];
-    expect(cited.length).toBeGreaterThan(30);
-    for (const [, file = '', note = ''] of cited) expect(note, file).toBe(ciNote(file));
+  it('names only tests that exist, and marks exactly those that CI leaves out', () => {
+    for (const cited of Object.values(tests).flat()) {
+      const [, file = '', note = ''] = /^(tests\/[\w/-]+\.test\.ts)(?: \((.*)\))?$/.exec(cited) ?? [];
+      expect(existsSync(file), cited).toBe(true);
+      expect(note, file).toBe(ciNote(file));
+    }
   });
 });
 
