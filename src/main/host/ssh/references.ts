@@ -1,8 +1,9 @@
 /** Resolves secrets that a document references: `env:NAME` and `file:PATH` on this computer. */
-import { constants } from 'node:fs';
-import { open } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { decodeLeniently, decodeText } from '../../../shared/user-files.js';
@@ -42,24 +43,14 @@ async function fromFile(path: string, host: string): Promise<string> {
       host,
       hint: msg`file: expects a password in a regular file with one line of at most ${MAX_BYTES} bytes.`,
     });
-  let bytes: Buffer;
-  try {
-    // Non-blocking: opening a named pipe would hang.
-    const file = await open(path, constants.O_RDONLY | (constants.O_NONBLOCK ?? 0));
-    try {
-      if (!(await file.stat()).isFile()) throw refuse(msg`it is not a regular file`);
-      const buffer = Buffer.alloc(MAX_BYTES + 1);
-      const { bytesRead } = await file.read(buffer, 0, buffer.length, 0);
-      bytes = buffer.subarray(0, bytesRead);
-      if (PRIVATE_KEY.test(decodeLeniently(bytes))) throw refuse(msg`it contains a private key`);
-      if (bytesRead > MAX_BYTES) throw refuse(msg`it is too large`);
-    } finally {
-      await file.close();
-    }
-  } catch (cause) {
-    if (cause instanceof RaftyardError) throw cause;
+  const cannotRead = (cause: unknown): never => {
     throw new RaftyardError('auth-failed', msg`cannot read the secret file ${path}`, { host, cause });
-  }
+  };
+  // Opening a named pipe would hang.
+  if (!(await stat(path).catch(cannotRead)).isFile()) throw refuse(msg`it is not a regular file`);
+  const bytes = await buffer(createReadStream(path, { end: MAX_BYTES })).catch(cannotRead);
+  if (PRIVATE_KEY.test(decodeLeniently(bytes))) throw refuse(msg`it contains a private key`);
+  if (bytes.length > MAX_BYTES) throw refuse(msg`it is too large`);
   const line = decodeText(path, bytes, { maxBytes: MAX_BYTES }).replace(/\r?\n$/, '');
   if (/[\r\n]/.test(line)) throw refuse(msg`it has more than one line`);
   return line;
