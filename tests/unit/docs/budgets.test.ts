@@ -12,18 +12,18 @@ const PARTS = [
   { name: 'the tasks', budget: 13_275, paths: /^docs\/guide\// },
   {
     name: 'the generated reference',
-    budget: 20_900,
+    budget: 18_700,
     paths: /^docs\/reference\/(cli|codes|consul-versions|document|licences)\.md$/,
   },
   { name: 'the evidence', budget: 2_425, paths: /^docs\/(benchmarks|compatibility)\.md$/ },
-  { name: 'the changelog', budget: 150, paths: /^CHANGELOG\.md$/ },
+  { name: 'the changelog', budget: 300, paths: /^CHANGELOG\.md$/ },
   { name: 'the page on updating', budget: 1_025, paths: /^docs\/updating\.md$/ },
   {
     name: 'the pages for contributors',
-    budget: 13_425,
+    budget: 12_400,
     paths: /^(CONTRIBUTING\.md$|docs\/(design|development)\/)/,
   },
-  { name: 'the written reference', budget: 32_575, paths: /./ },
+  { name: 'the written reference', budget: 32_200, paths: /./ },
 ];
 
 const pages = [
