@@ -8,6 +8,8 @@ export interface FileKind {
   readonly maxBytes: number;
   /** What to do about invalid bytes, if saving the file as UTF-8 is not the whole answer. */
   readonly remedy?: Message;
+  /** Of a refusal; default `io`. */
+  readonly code?: 'usage';
 }
 
 const MIB = 1024 * 1024;
@@ -16,11 +18,12 @@ export const FILE_KINDS = {
   document: { maxBytes: MAX_TEXT },
   hostList: {
     maxBytes: MAX_TEXT,
+    code: 'usage',
     remedy: msg`Save it as UTF-8 text, which is “CSV UTF-8” in Excel, or paste the cells.`,
   },
   savedPlan: { maxBytes: 64 * MIB },
   report: { maxBytes: 32 * MIB },
-  kvImport: { maxBytes: 32 * MIB, remedy: msg`Save it as UTF-8. Nothing was imported.` },
+  kvImport: { maxBytes: 32 * MIB, code: 'usage', remedy: msg`Save it as UTF-8. Nothing was imported.` },
   kvValue: { maxBytes: 64 * MIB },
   /** Also a kit, or a secrets file with the three versions of a git conflict. */
   vault: { maxBytes: 16 * MIB },
@@ -39,8 +42,8 @@ export const FILE_KINDS = {
   record: { maxBytes: 64 * MIB },
 } as const satisfies Record<string, FileKind>;
 
-export const tooLarge = (name: string, { maxBytes }: FileKind): RaftyardError =>
-  new RaftyardError('io', msg`${name} is too large: the limit is ${maxBytes / MIB} MiB`);
+export const tooLarge = (name: string, { maxBytes, code }: FileKind): RaftyardError =>
+  new RaftyardError(code ?? 'io', msg`${name} is too large: the limit is ${maxBytes / MIB} MiB`);
 
 /** Decodes UTF-8, or the encoding that a byte order mark names. Invalid bytes become U+FFFD. */
 export const decodeLeniently = (bytes: Uint8Array): string => legacyHookDecode(bytes);
@@ -49,14 +52,14 @@ export const decodeLeniently = (bytes: Uint8Array): string => legacyHookDecode(b
 const withoutWrittenFffd = (byte: number): number => (byte === 0xbd || byte === 0xfd ? byte - 1 : byte);
 
 /** Returns the text of a user's file. @throws RaftyardError io if it has invalid bytes */
-export function decodeText(name: string, bytes: Uint8Array, { remedy }: FileKind): string {
+export function decodeText(name: string, bytes: Uint8Array, { remedy, code }: FileKind): string {
   const text = decodeLeniently(bytes);
   const invalidAt = text.includes('\ufffd')
     ? decodeLeniently(bytes.map(withoutWrittenFffd)).indexOf('\ufffd')
     : -1;
   if (invalidAt < 0) return text;
   const line = text.slice(0, invalidAt).split('\n').length;
-  throw new RaftyardError('io', msg`${name} is not UTF-8 text: line ${line} has invalid bytes`, {
+  throw new RaftyardError(code ?? 'io', msg`${name} is not UTF-8 text: line ${line} has invalid bytes`, {
     hint: remedy ?? msg`Save it as UTF-8.`,
   });
 }

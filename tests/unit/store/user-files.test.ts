@@ -14,7 +14,7 @@ import { readTopologyFile } from '../../../src/main/store/topology-file.js';
 import { errorText } from '../../../src/shared/errors.js';
 import { english } from '../../../src/shared/text/index.js';
 import { mergedFiles } from '../../../src/shared/topology/agent-config/import.js';
-import { decodeText, FILE_KINDS } from '../../../src/shared/user-files.js';
+import { decodeText, FILE_KINDS, tooLarge } from '../../../src/shared/user-files.js';
 import { temporaryFolder } from '../../support/temporary.js';
 
 const folder = temporaryFolder('raftyard-user-files-');
@@ -119,3 +119,13 @@ describe('a long file', { timeout: 20_000 }, () => {
     expect(files).toEqual(before);
   });
 });
+
+it.each([FILE_KINDS.hostList, FILE_KINDS.kvImport])(
+  'refuses a list of hosts or keys as a usage error',
+  (kind) => {
+    expect(() => decodeText('list', Uint8Array.of(0xe4), kind)).toThrow(
+      expect.objectContaining({ code: 'usage' }),
+    );
+    expect(tooLarge('list', kind).code).toBe('usage');
+  },
+);
