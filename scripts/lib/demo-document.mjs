@@ -18,7 +18,7 @@ export function onPracticeHosts(text, { id, hosts }) {
   // With the ID of the hosts' range, a second run finds the cluster of the first.
   document.set('id', id);
   document.set('hosts', hosts);
-  document.addIn(['privatePorts'], DATABASE_PORT);
+  document.set('privatePorts', document.createNode(['consul', DATABASE_PORT], { flow: true }));
   return document.toString({ lineWidth: 0, flowCollectionPadding: false });
 }
 

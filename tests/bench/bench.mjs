@@ -11,6 +11,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { inFormatOne } from '../../scripts/lib/format-one.mjs';
 import { heading, main, root, Stop } from '../../scripts/lib/run.mjs';
 import { setUp, systemPackages } from '../../scripts/lib/setup.mjs';
 import { backgroundPart } from './lib/background.mjs';
@@ -226,7 +227,9 @@ await main(async () => {
   heading('Set-up');
   await setUp();
   await systemPackages({ ssh: 'openssh-client', 'ansible-playbook': 'ansible-core' }, 'The bench');
-  const { rangeUp, rangeDown, rangeTopology } = await import(join(root, 'dist', 'main', 'range', 'index.js'));
+  const practice = await import(join(root, 'dist', 'main', 'range', 'index.js'));
+  const { rangeUp, rangeDown } = practice;
+  const rangeTopology = (name, options) => inFormatOne(practice.rangeTopology(name, options));
   const folder = mkdtempSync(join(tmpdir(), 'raftyard-bench-'));
   let hosts;
   const hostsOf = async (count) => {

@@ -2,12 +2,12 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { topologyOf } from '../../src/main/engine/state/topology-of.js';
-import { rangeTopology } from '../../src/main/range/index.js';
 import { FULLY_SECURED } from '../../src/shared/topology/index.js';
 import { givenSuite } from '../integration/support/given.js';
 import { install } from '../integration/support/packages.js';
 import { RESTART_DOCKER, range, rootScript } from '../integration/support/range.js';
 import { run } from '../story/cluster-life.js';
+import { rangeTopology } from '../support/plain-range.js';
 import { cluster } from './support.js';
 
 const on = cluster({ deploy: false });

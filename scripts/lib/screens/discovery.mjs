@@ -13,7 +13,6 @@ export async function discovery(ui, shoot, hosts) {
       hosts[0].image,
       hosts.map(({ entry }) => entry),
     ),
-    defaults: 2,
     registerContainers: true,
     dns: { containers: true, resolver: true },
   };

@@ -67,10 +67,11 @@ export function topologyOn(name, image, entries) {
     ...(index === 0 ? { bootstrap: true } : {}),
   }));
   return {
-    raftyard: 1,
+    raftyard: 2,
     id: randomUUID(),
     name,
     image,
+    secure: false,
     disableUpdateCheck: true,
     datacenters: [{ name: 'dc1', nodes }],
     hosts,

@@ -29,7 +29,6 @@ export async function empty(ui, shoot) {
   }
   await ui.open({
     ...topologyOn('shop', IMAGE, deadHosts(3)),
-    defaults: 2,
     secure: { gossip: true, tls: true, acl: true },
     registerContainers: true,
     dns: { containers: true, resolver: true },

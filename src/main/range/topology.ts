@@ -1,15 +1,14 @@
 import { Document } from 'yaml';
 import { RaftyardError } from '../../shared/errors.js';
 import { msg, suggest } from '../../shared/text/index.js';
-import { DEFAULT_LOG_LIMIT } from '../../shared/topology/agent-config/keys.js';
+import { DOCUMENT_VERSION } from '../../shared/topology/format.js';
+import { SETTINGS } from '../../shared/topology/settings.js';
 import type { ApiExposure, BootstrapStyle, DataMode, FirewallMode } from '../../shared/topology/types.js';
 import { identityPath, passwordPath, readState } from './state.js';
 
 export interface RangeTopologyOptions {
   /** Default: the first of the range's images. */
   readonly image?: string;
-  /** The document's `defaults`; absent: it has no such key. */
-  readonly defaults?: number;
   readonly bootstrap?: BootstrapStyle;
   readonly api?: ApiExposure;
   readonly firewall?: FirewallMode;
@@ -66,20 +65,20 @@ export function rangeTopology(name = 'default', options: RangeTopologyOptions = 
     user === 'pw'
       ? { agent: false, password, sudoPassword: password }
       : { identity: identityPath(name), agent: false };
-  const bootstrap = options.bootstrap ?? 'robust';
+  const { bootstrap } = options;
+  const unlessDefault = (key: 'bootstrap' | 'api' | 'firewall' | 'data') =>
+    options[key] === SETTINGS[key].default ? undefined : options[key];
   const document = new Document({
-    raftyard: 1,
+    raftyard: DOCUMENT_VERSION,
     id: options.id ?? state.clusterId,
     name: name === 'default' ? 'practice' : `practice-${name}`,
-    defaults: options.defaults,
     image,
-    bootstrap,
-    api: options.api ?? 'loopback',
-    firewall: options.firewall ?? 'open',
-    data: options.data ?? 'volume',
-    workdir: '/opt/consul',
-    raftMultiplier: 1,
-    logLimit: DEFAULT_LOG_LIMIT,
+    bootstrap: unlessDefault('bootstrap'),
+    api: unlessDefault('api'),
+    firewall: unlessDefault('firewall'),
+    data: unlessDefault('data'),
+    // Only this computer reaches the hosts, and without secrets an experiment needs no vault.
+    ...(bootstrap === 'classic' ? {} : { secure: false }),
     // As in every new document: practice hosts cannot reach the update check's server.
     ...(bootstrap === 'classic' ? {} : { disableUpdateCheck: true }),
     datacenters: [
@@ -89,7 +88,7 @@ export function rangeTopology(name = 'default', options: RangeTopologyOptions = 
           name: `node${index + 1}`,
           host: host.name,
           role: index < servers ? 'server' : 'client',
-          bootstrap: index === 0,
+          ...(index === 0 && { bootstrap: true }),
           container: `consul${number(index)}`,
         })),
       },

@@ -194,8 +194,10 @@ export async function withTwin<T>(
         servers,
         clients: (request.hosts ?? servers) - servers,
       });
-      const practice = readTopology(text).topology;
-      if (practice === undefined) throw new RaftyardError('internal', msg`the twin has no valid document`);
+      const read = readTopology(text).topology;
+      if (read === undefined) throw new RaftyardError('internal', msg`the twin has no valid document`);
+      // A twin lasts minutes, and only this computer reaches it.
+      const { dailySnapshots: _snapshots, privatePorts: _ports, ...practice } = read;
       const topology = cluster === undefined ? practice : twinOf(cluster, datacenter, practice);
       return await use({
         topology,

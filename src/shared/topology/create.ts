@@ -4,25 +4,25 @@ import { RaftyardError } from '../errors.js';
 import { msg } from '../text/message.js';
 import { defined } from '../values/defined.js';
 import { DEFAULT_IMAGE } from '../versions/index.js';
-import { DEFAULT_LOG_LIMIT } from './agent-config/keys.js';
 import { withDefaults } from './defaults.js';
 import { DISCOVERY } from './discovery.js';
+import { DOCUMENT_VERSION } from './format.js';
 import { defaultAdvertise, sshSettings } from './read.js';
+import { NOT_SECURED, omittedParts } from './secure-parts.js';
 import { readSettings } from './setting-kinds.js';
 import { SETTINGS } from './settings.js';
 import { show } from './text.js';
-import {
-  type ApiExposure,
-  type BootstrapStyle,
-  type Datacenter,
-  type DataMode,
-  DOCUMENT_VERSION,
-  type FirewallMode,
-  type Host,
-  type Node,
-  type Secure,
-  type SshSettings,
-  type Topology,
+import type {
+  ApiExposure,
+  BootstrapStyle,
+  Datacenter,
+  DataMode,
+  FirewallMode,
+  Host,
+  Node,
+  Secure,
+  SshSettings,
+  Topology,
 } from './types.js';
 
 /** A new host; only name and address are required. */
@@ -43,14 +43,12 @@ export interface NewTopology {
   readonly hosts: readonly NewHost[];
   /** Number of servers, by default all hosts; the remaining hosts are clients. */
   readonly servers?: number;
-  /** The set of defaults; absent: that of a document without the key. */
-  readonly defaults?: number;
   readonly image?: string;
   readonly bootstrap?: BootstrapStyle;
   readonly api?: ApiExposure;
   readonly firewall?: FirewallMode;
   readonly data?: DataMode;
-  /** Default: all parts off. */
+  /** Default: all parts, except in the classic style. */
   readonly secure?: Secure;
   /** Whether containers register themselves and find each other by name; default false. */
   readonly discovery?: boolean;
@@ -60,29 +58,27 @@ export interface NewTopology {
   readonly datacenter?: string;
 }
 
-/** Returns a topology with a new ID and the tutorial's names: node1, node2, … in containers consul01, consul02, … */
+/** Returns a topology with a new ID, the defaults of a new document, and the tutorial's names: node1, node2, … in containers consul01, consul02, … */
 export function newTopology(options: NewTopology): Topology {
   const { name, image = DEFAULT_IMAGE, bootstrap, api, firewall, data, secure } = options;
   const servers = options.servers ?? options.hosts.length;
+  const written = {
+    raftyard: DOCUMENT_VERSION,
+    name,
+    image,
+    bootstrap,
+    api,
+    firewall,
+    data,
+    secure,
+    ...(options.discovery === true ? DISCOVERY : {}),
+    disableUpdateCheck: options.disableUpdateCheck ?? bootstrap !== 'classic',
+  };
   return {
     version: DOCUMENT_VERSION,
     id: globalThis.crypto.randomUUID(),
-    ...readSettings(
-      SETTINGS,
-      withDefaults({
-        name,
-        defaults: options.defaults,
-        image,
-        bootstrap,
-        api,
-        firewall,
-        data,
-        secure,
-        ...(options.discovery === true ? DISCOVERY : {}),
-        logLimit: DEFAULT_LOG_LIMIT,
-        disableUpdateCheck: options.disableUpdateCheck ?? bootstrap !== 'classic',
-      }),
-    ),
+    ...readSettings(SETTINGS, withDefaults(written)),
+    ...omittedParts(written),
     datacenters: [
       {
         name: options.datacenter ?? 'dc1',
@@ -106,6 +102,16 @@ export function newTopology(options: NewTopology): Topology {
       }),
     ),
   };
+}
+
+/** Returns the topology of a running cluster that Raftyard did not create. It has none of the defaults that an apply would have to add. */
+export function foundTopology(options: Omit<NewTopology, 'secure' | 'discovery'>): Topology {
+  const {
+    privatePorts: _ports,
+    dailySnapshots: _snapshots,
+    ...topology
+  } = newTopology({ ...options, secure: NOT_SECURED });
+  return { ...topology, longCertificates: false };
 }
 
 /**

@@ -305,7 +305,7 @@ function checkAdopted(report: Report, hosts: readonly DraftHost[], secure: Draft
       report.add(
         'adopted-secure',
         [...path, key],
-        msg`${key} is only for adopted agents, which do not support secure: remove one of the two`,
+        msg`${key} is only for adopted agents, which do not support secure: remove it, or write secure: false`,
       );
   }
 }

@@ -1,68 +1,70 @@
 /**
- * The document's `defaults`: a numbered set of default values, so that new documents can get better ones while old documents keep their
- * meaning. Reading fills them in and writing leaves them out, so no other code depends on the number.
+ * What an absent key means. Format 2 has one set of defaults. Format 1 has two, of which its key `defaults` selects one. Reading fills them
+ * in and writing leaves them out, so documents with the same meaning have the same topology, and no other code depends on the format.
  */
-import { z } from 'zod';
-import { msg } from '../text/message.js';
+import { CONSUL_ENTRY } from '../values/index.js';
+import { DEFAULT_LOG_LIMIT } from './agent-config/keys.js';
 import { equal } from './compare.js';
+import { formatOf } from './format.js';
 import { type Fields, fields, writtenAt } from './lenient.js';
-import { custom } from './setting-kinds.js';
+import { secureOf } from './secure-parts.js';
 import { DEFAULT_SEARCH } from './settings-groups.js';
-import { refuse } from './text-shape.js';
 
-/** The set that new documents use. */
-export const NEW_DEFAULTS = 2;
-const SETS = [1, NEW_DEFAULTS] as const;
+type DefaultValue = boolean | number | string | readonly string[];
+type DefaultSet = 'set1' | 'set2' | 'format2';
 
-type DefaultValue = boolean | number | readonly string[];
-
-type Row = Readonly<Record<(typeof SETS)[number], DefaultValue>> & {
+type Row = Readonly<Record<DefaultSet, DefaultValue>> & {
   readonly path: readonly [key: string] | readonly [section: string, key: string];
 };
 
-/** Set 1 is what an absent key means in a topology. A released set never changes. */
+/** Set 1 is what an absent key means in a topology. The defaults of `secure` depend on the style, and are in secure-parts.ts. */
 const TABLE: readonly Row[] = [
-  { path: ['dns', 'restartDocker'], 1: true, 2: false },
-  { path: ['dns', 'localUpstream'], 1: false, 2: true },
-  { path: ['dns', 'shortNames'], 1: true, 2: false },
-  { path: ['dns', 'search'], 1: DEFAULT_SEARCH, 2: [] },
-  { path: ['registerContainers', 'variables'], 1: true, 2: false },
-  { path: ['registerContainers', 'fastChecks'], 1: false, 2: true },
-  { path: ['longCertificates'], 1: false, 2: true },
-  { path: ['dailySnapshots'], 1: 0, 2: 7 },
-  { path: ['snapshotToken'], 1: false, 2: true },
-  { path: ['hostVariables'], 1: false, 2: true },
-  { path: ['confirmUnverified'], 1: false, 2: true },
-  { path: ['checkSecrets'], 1: false, 2: true },
+  { path: ['dns', 'restartDocker'], set1: false, set2: false, format2: false },
+  { path: ['dns', 'localUpstream'], set1: false, set2: true, format2: true },
+  { path: ['dns', 'shortNames'], set1: true, set2: false, format2: false },
+  { path: ['dns', 'search'], set1: DEFAULT_SEARCH, set2: [], format2: [] },
+  { path: ['registerContainers', 'variables'], set1: true, set2: false, format2: false },
+  { path: ['registerContainers', 'fastChecks'], set1: false, set2: true, format2: true },
+  { path: ['longCertificates'], set1: false, set2: true, format2: true },
+  { path: ['dailySnapshots'], set1: 0, set2: 7, format2: 7 },
+  { path: ['snapshotToken'], set1: false, set2: true, format2: true },
+  { path: ['hostVariables'], set1: false, set2: true, format2: true },
+  // These two have no effect. Their rows keep the digests of documents in format 1.
+  { path: ['confirmUnverified'], set1: false, set2: true, format2: true },
+  { path: ['checkSecrets'], set1: false, set2: true, format2: true },
+  { path: ['privatePorts'], set1: [], set2: [], format2: [CONSUL_ENTRY] },
+  { path: ['logLimit'], set1: false, set2: false, format2: DEFAULT_LOG_LIMIT },
 ];
 
-/** The keys that a new document gets if it has no `defaults`. */
-export const SAFEGUARDS = { hostVariables: true, confirmUnverified: true, checkSecrets: true } as const;
+/**
+ * The keys that only format 1 has, with the values that format 2 stands for. A topology of format 2 has these values too, because the
+ * revisions on the hosts have digests that include them.
+ */
+export const RETIRED = {
+  defaults: 2,
+  hostVariables: true,
+  confirmUnverified: true,
+  checkSecrets: true,
+} as const;
 
-const setOf = (document: unknown) => SETS.find((set) => set === fields(document)['defaults']) ?? 1;
+export const isRetired = (key: PropertyKey | undefined): key is keyof typeof RETIRED =>
+  key !== undefined && Object.hasOwn(RETIRED, key);
 
-export const defaultsSetting = custom({
-  onChange: 'restart',
-  schema: z
-    .number()
-    .superRefine((number, context) => {
-      if (SETS.some((set) => set === number)) return;
-      refuse(context, {
-        code: 'unknown-defaults',
-        message:
-          Number.isInteger(number) && number > NEW_DEFAULTS
-            ? msg`this version of Raftyard knows defaults up to ${NEW_DEFAULTS}; update Raftyard to use this document`
-            : msg`must be one of: ${SETS.map(String)}`,
-      });
-    })
-    .meta({ type: 'integer', enum: [...SETS] }),
-  read: (written): number | undefined => (written === 1 ? undefined : written),
-  description: `Set of default values for the keys that the document leaves out. A document without this key uses set 1. New documents use set ${NEW_DEFAULTS}, which has ${TABLE.map((row) => `\`${row.path.join('.')}: ${JSON.stringify(row[NEW_DEFAULTS])}\``).join(', ')}.`,
-});
+export const withoutRetired = (settings: Fields): Fields =>
+  Object.fromEntries(Object.entries(settings).filter(([key]) => !isRetired(key)));
 
-/** Returns the default of a key in a document, which may be invalid; undefined if it is the same in all sets. */
+function setOf(document: unknown): DefaultSet {
+  if (formatOf(document) === 2) return 'format2';
+  return fields(document)['defaults'] === 2 ? 'set2' : 'set1';
+}
+
+/** Returns the default of a key in a topology or a document, which may be invalid; undefined if the table does not have the key. */
 export const defaultAt = (document: unknown, path: readonly PropertyKey[]): DefaultValue | undefined =>
   TABLE.find((row) => row.path.join('.') === path.join('.'))?.[setOf(document)];
+
+/** Returns the value of a key in a document as written, or else its default in the table. */
+export const effectiveAt = (document: unknown, path: readonly PropertyKey[]): unknown =>
+  writtenAt(document, path) ?? defaultAt(document, path);
 
 function withKey(mapping: Fields, key: string, value: unknown): Fields {
   const { [key]: _, ...others } = mapping;
@@ -82,17 +84,25 @@ function mapKeys(document: Fields, map: (value: unknown, row: Row) => unknown): 
 }
 
 /** Fills in the defaults of a valid document. Those of set 1 stay absent, which keeps the digests of saved plans and revisions. */
-export const withDefaults = (document: Fields): Fields =>
-  setOf(document) === 1 ? document : mapKeys(document, (value, row) => value ?? row[setOf(document)]);
+export function withDefaults(document: Fields): Fields {
+  const set = setOf(document);
+  if (set === 'set1') return document;
+  const filled = mapKeys(document, (value, row) => value ?? row[set]);
+  return set === 'set2' ? filled : { ...filled, ...RETIRED, secure: secureOf(document) };
+}
 
 /** Returns the settings of a topology with a value for every key in the table. */
 export const spelledOut = (settings: object): Fields =>
-  mapKeys(fields(settings), (value, row) => value ?? row[1]);
+  mapKeys(fields(settings), (value, row) => value ?? row.set1);
 
 /** Returns a document without the keys that only repeat its defaults. */
 export const withoutDefaults = (document: Fields): Fields =>
   mapKeys(document, (value, row) => (equal(value, row[setOf(document)]) ? undefined : value));
 
-/** Reverses {@link withDefaults}. */
-export const asWritten = (settings: Fields): Fields =>
-  setOf(settings) === 1 ? settings : withoutDefaults(spelledOut(settings));
+/** Reverses {@link withDefaults} for the keys of the table. @param settings with the key `raftyard` */
+export function asWritten(settings: Fields): Fields {
+  const set = setOf(settings);
+  if (set === 'set1') return settings;
+  const differing = withoutDefaults(spelledOut(settings));
+  return set === 'set2' ? differing : withoutRetired(differing);
+}

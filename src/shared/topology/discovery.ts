@@ -3,8 +3,9 @@
 import { stringify } from 'yaml';
 import { type Message, msg } from '../text/message.js';
 import { equal } from './compare.js';
-import { defaultAt, NEW_DEFAULTS } from './defaults.js';
+import { defaultAt } from './defaults.js';
 import { edit } from './document.js';
+import { DOCUMENT_VERSION } from './format.js';
 import { readTopology } from './read.js';
 import type { Topology } from './types.js';
 
@@ -29,11 +30,9 @@ export const hasDiscovery = ({ registerContainers, dns }: Topology): boolean =>
  */
 export const withDiscovery = (text: string): string =>
   edit(text.replace(COMMENT, ''), (document) => {
-    // Adding `defaults` instead would also change settings that have nothing to do with service discovery.
+    // Changing the format instead would also change settings that have nothing to do with service discovery.
     const setAsNew = (...path: string[]): void => {
-      const [own, wanted] = [document.get(['defaults']), NEW_DEFAULTS].map((defaults) =>
-        defaultAt({ defaults }, path),
-      );
+      const [own, wanted] = [document.defaultAt(path), defaultAt({ raftyard: DOCUMENT_VERSION }, path)];
       if (wanted !== undefined && !equal(own, wanted) && document.get(path) === undefined)
         document.set(path, wanted);
     };
@@ -46,7 +45,7 @@ export const withDiscovery = (text: string): string =>
     if (document.get(['dns', 'resolver']) === true) return;
     const hasSearchDomains = document.get(['dns', 'containers']) === true;
     for (const [key, value] of Object.entries(DISCOVERY.dns)) document.set(['dns', key], value);
-    for (const key of ['restartDocker', 'localUpstream', 'shortNames']) setAsNew('dns', key);
+    for (const key of ['localUpstream', 'shortNames']) setAsNew('dns', key);
     if (!hasSearchDomains) setAsNew('dns', 'search');
   });
 

@@ -2,6 +2,7 @@
 import { isMap } from 'yaml';
 import { msg } from '../text/message.js';
 import { type Expanded, expandGroups } from './client-groups.js';
+import { defaultAt } from './defaults.js';
 import { type Draft, expandedDraft } from './draft.js';
 import { list, writtenAt } from './lenient.js';
 import { readTopology } from './read.js';
@@ -46,6 +47,11 @@ export class TopologyDocument {
   /** Returns the value at a path as written; undefined if there is none. @throws RaftyardError `invalid-topology`, as {@link draft} */
   get(path: DocumentPath): unknown {
     return writtenAt(this.#expanded().value, path);
+  }
+
+  /** Returns what the absence of a key means in this document, if that depends on its format. */
+  defaultAt(path: DocumentPath): ReturnType<typeof defaultAt> {
+    return defaultAt(this.#expanded().value, path);
   }
 
   /** Returns the text with all changes. @throws RaftyardError `invalid-topology` when an alias has lost its anchor */

@@ -6,7 +6,7 @@ import { isImageReference } from '../values/index.js';
 import type { Expanded } from './client-groups.js';
 import { type Fields, fields, list, text } from './lenient.js';
 import type { Path } from './report.js';
-import { secureFrom } from './secure-parts.js';
+import { secureOf } from './secure-parts.js';
 import { type DraftService, draftServices } from './services-draft.js';
 import { SETTINGS } from './settings.js';
 import { inheritedSsh } from './shared-ssh.js';
@@ -126,7 +126,7 @@ export function draftOf(value: unknown, origin?: Expanded['origin']): Draft {
     api: text(top['api']),
     firewall: text(top['firewall']),
     data: text(top['data']),
-    secure: secureFrom(fields(top['secure'])),
+    secure: secureOf(top),
     certificateLifetime: text(top['certificateLifetime']),
     scriptChecks: top['scriptChecks'] === true,
     datacenters: list(top['datacenters']).map((item, d) => {

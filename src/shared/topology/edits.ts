@@ -11,6 +11,7 @@ import { expandGroups } from './client-groups.js';
 import { type DocumentPath, type DocumentValue, edit, TopologyDocument } from './document.js';
 import { type Draft, type DraftDatacenter, type DraftNode, defaultContainer } from './draft.js';
 import { fields, isFields, list, writtenAt } from './lenient.js';
+import { secureOf } from './secure-parts.js';
 import { SETTINGS } from './settings.js';
 import { readSource } from './source.js';
 import { joinValues, splitText } from './split-text.js';
@@ -381,6 +382,9 @@ const OPTIONAL: ReadonlySet<unknown> = new Set([
 /** Sets a value, or removes it if `undefined`, which restores the default. An options mapping is removed with its last entry. */
 export function setField(text: string, path: DocumentPath, value: DocumentValue | undefined): string {
   return edit(text, (document) => {
+    // `secure: true` or `false` has no keys yet.
+    if (path[0] === 'secure' && path.length === 2 && typeof document.get(['secure']) === 'boolean')
+      document.set(['secure'], { ...secureOf(document.get([])) });
     if (value !== undefined) return document.set(path, value);
     document.delete(path);
     const parent = path.slice(0, -1);

@@ -2,6 +2,7 @@
 export { certificateLifetimeMs } from './certificate-lifetime.js';
 export {
   allNodes,
+  foundTopology,
   hostOf,
   locateNode,
   type NewHost,

@@ -19,7 +19,15 @@ export interface PendingChange {
 type Subject = Omit<PendingChange, 'kind'>;
 
 /** Settings that only Raftyard itself uses. A change of `defaults` shows in the settings that it affects. */
-const LOCAL: ReadonlySet<string> = new Set(['name', 'label', 'ssh', 'mute', 'confirmUnverified', 'defaults']);
+const LOCAL: ReadonlySet<string> = new Set([
+  'name',
+  'label',
+  'ssh',
+  'mute',
+  'confirmUnverified',
+  'checkSecrets',
+  'defaults',
+]);
 
 export const differs = (a: unknown, b: unknown): boolean =>
   a !== b && JSON.stringify(a) !== JSON.stringify(b);

@@ -15,21 +15,23 @@ import { baseUrl } from './connection.js';
 import { crossCheck } from './crosscheck.js';
 import { withDefaults } from './defaults.js';
 import { type Draft, defaultContainer, draftOf } from './draft.js';
+import { DOCUMENT_VERSION, FORMATS } from './format.js';
 import { fields, isFields, list } from './lenient.js';
 import { checkNetworks } from './networks.js';
 import { checkPull } from './pull.js';
 import type { Report } from './report.js';
+import { checkRetired } from './retired.js';
 import { checkRisks, checkSecure } from './risks.js';
 import { addressDocumentSchema, checkShape, documentSchema, type WrittenDocument } from './schema.js';
+import { omittedParts } from './secure-parts.js';
 import { checkServices } from './services.js';
-import { servicesFrom } from './services-shape.js';
+import { omitsBodies, servicesFrom } from './services-shape.js';
 import { readSettings } from './setting-kinds.js';
 import { SETTINGS } from './settings.js';
 import { inheritedSsh } from './shared-ssh.js';
 import { readSource, type Source } from './source.js';
 import { show } from './text.js';
-import type { Finding } from './types.js';
-import { DOCUMENT_VERSION, type Host, type ReadResult, type SshSettings, type Topology } from './types.js';
+import type { Finding, Host, ReadResult, SshSettings, Topology } from './types.js';
 import { withTypingCauses } from './typing-slips.js';
 
 type WrittenHost = WrittenDocument['hosts'][number];
@@ -79,10 +81,12 @@ function hostFrom(written: WrittenHost, shared: WrittenDocument['ssh']): Host {
 }
 
 function topologyFrom(written: WrittenDocument): Topology {
+  const withoutBodies = omitsBodies(written);
   return {
     version: written.raftyard,
     id: written.id.toLowerCase(),
     ...readSettings(SETTINGS, withDefaults(written)),
+    ...omittedParts(written),
     datacenters: written.datacenters.map((datacenter) => ({
       name: datacenter.name,
       nodes: datacenter.nodes.map((node) => ({
@@ -93,7 +97,7 @@ function topologyFrom(written: WrittenDocument): Topology {
         container: node.container ?? defaultContainer(node.name),
         agentOptions: node.agentOptions ?? [],
         ...configOf(node.config),
-        ...servicesFrom(node.services),
+        ...servicesFrom(node.services, withoutBodies),
       })),
     })),
     hosts: written.hosts.map((host) => hostFrom(host, written.ssh)),
@@ -111,12 +115,12 @@ function refuseVersion(value: unknown, report: Report): boolean {
     return true;
   }
   const version: unknown = value['raftyard'];
-  if (version === undefined || version === DOCUMENT_VERSION) return false;
+  if (version === undefined || FORMATS.some((format) => format === version)) return false;
   if (typeof version === 'number' && version > DOCUMENT_VERSION) {
     report.add(
       'future-version',
       ['raftyard'],
-      msg`this document has version ${version}, and this version of Raftyard reads version ${DOCUMENT_VERSION} only: update Raftyard`,
+      msg`this document has version ${version}, and this version of Raftyard reads versions up to ${DOCUMENT_VERSION}: update Raftyard`,
     );
   } else {
     const message =
@@ -190,6 +194,7 @@ function checkSource({ value, report, readable }: Source, draft: Draft): ReadRes
   }
   if ('connection' in fields(value)) return checkAddressDocument(value, report);
   const written = checkShape(documentSchema, value, report);
+  checkRetired(value, report);
   crossCheck(draft, report);
   checkRisks(draft, report);
   checkNetworks(value, draft, report);

@@ -47,13 +47,13 @@ export const registrarOptions = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      'Read `SERVICE_*` environment variables as well as labels, as Registrator does. A container that uses `SERVICE_NAME` for another purpose is then registered too. This is off by default with `defaults: 2`, and on without it.',
+      'Read `SERVICE_*` environment variables as well as labels, as Registrator does. A container that uses `SERVICE_NAME` for another purpose is then registered too.',
     ),
   fastChecks: z
     .boolean()
     .optional()
     .describe(
-      'Give HTTP and gRPC checks an interval and a timeout of 5 seconds instead of 10, unless labels set them. A hung container then leaves DNS in about 10 seconds. This is on by default with `defaults: 2`.',
+      'Give HTTP and gRPC checks an interval and a timeout of 5 seconds instead of 10, unless labels set them. A hung container then leaves DNS in about 10 seconds.',
     ),
   checkOutput: z
     .boolean()

@@ -76,7 +76,11 @@ export function checkSecure(draft: Draft, report: Report): void {
   for (const name of SECURE_PARTS) {
     const needed = draft.secure[name] ? neededFor(draft.image, 'feature', `secure.${name}`) : undefined;
     if (needed === undefined) continue;
-    report.add('secure-version', ['secure', name], msg`a secured cluster needs Consul ${needed} or later`);
+    report.add(
+      'secure-version',
+      ['secure', name],
+      msg`a secured cluster needs Consul ${needed} or later; use a later image, or write secure: false`,
+    );
     return;
   }
 }

@@ -8,18 +8,19 @@ import { application, applicationKeys } from './applications.js';
 import { DEFAULT_GROUP_NAME, GROUP_CONTAINER } from './client-groups.js';
 import { connectionSchema } from './connection.js';
 import * as rule from './fields.js';
+import { FORMATS } from './format.js';
 import { writtenAt } from './lenient.js';
 import { listenShape } from './listen.js';
 import { muteEntry } from './mute.js';
 import { registrarOptions } from './register-containers.js';
 import type { Path, Report } from './report.js';
 import { runtimeShape } from './runtime.js';
+import { secureParts } from './secure-parts.js';
 import { check, service } from './services-shape.js';
 import { shapeOf } from './setting-kinds.js';
 import { SETTINGS } from './settings.js';
 import { didYouMean, show, tooMany } from './text.js';
 import { secret, text } from './text-shape.js';
-import { DOCUMENT_VERSION } from './types.js';
 import { unmanagedAgent } from './unmanaged.js';
 
 const ssh = z.strictObject({
@@ -148,7 +149,7 @@ const datacenter = z.strictObject({
 });
 
 export const documentSchema = z.strictObject({
-  raftyard: z.literal(DOCUMENT_VERSION).describe('Version of the document format.'),
+  raftyard: z.literal(FORMATS).describe('Format of the document. New documents have 2.'),
   id: text(rule.uuid).meta({
     description: 'UUID that identifies the cluster on its hosts.',
     pattern: '^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$',
@@ -185,6 +186,7 @@ export function knownKeys(path: Path): readonly string[] {
     'applications/#': application.shape,
     'applications/#/keys': applicationKeys.shape,
     registerContainers: registrarOptions.shape,
+    secure: secureParts.shape,
     'datacenters/#': datacenter.shape,
     'datacenters/#/nodes/#': node.shape,
     'datacenters/#/nodes/#/services/#': service.shape,

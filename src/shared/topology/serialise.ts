@@ -1,15 +1,19 @@
-/** Serializes a topology to a readable document: choices are written out, defaults are omitted. */
+/** Serializes a topology to a readable document in the topology's format, without the keys that repeat a default. */
 
 import { Document, isSeq } from 'yaml';
 import { defined } from '../values/defined.js';
 import { configOf } from './agent-config/keys.js';
 import { asWritten } from './defaults.js';
+import { defaultContainer } from './draft.js';
+import { DOCUMENT_VERSION } from './format.js';
+import type { Fields } from './lenient.js';
 import { defaultAdvertise, defaultAgent } from './read.js';
-import { writeServices } from './services-shape.js';
-import { writeSettings } from './setting-kinds.js';
+import { writtenSecure } from './secure-parts.js';
+import { omitsBodies, writeServices } from './services-shape.js';
+import { type Settings, writeSettings } from './setting-kinds.js';
 import { SETTINGS } from './settings.js';
 import { PARSE_OPTIONS } from './source.js';
-import { DOCUMENT_VERSION, type Host, type Node, type SshSettings, type Topology } from './types.js';
+import type { Host, Node, SshSettings, Topology } from './types.js';
 
 const HEADER = ' A Consul cluster on Docker hosts. Check it with: raftyard validate FILE';
 const PRIVATE_PORTS =
@@ -20,16 +24,32 @@ export const PRINT_OPTIONS = { lineWidth: 0, indentSeq: true } as const;
 
 const unless = <T>(omit: boolean, key: string, value: T): Record<string, T> => (omit ? {} : { [key]: value });
 
-function writeNode(node: Node): Record<string, unknown> {
+/** Returns the settings in the order of their declarations. Format 1 also spells out its choices, as released files on the hosts do. */
+function writeTopLevel(topology: Topology): Fields {
+  const written = asWritten({ raftyard: topology.version, ...writeSettings(SETTINGS, topology) });
+  if (topology.version === 1) return written;
+  const secure = writtenSecure(topology, topology.secure, topology.secureByOmission);
+  const values: Fields = { ...written, secure };
+  const differing = Object.entries(SETTINGS as Settings).filter(
+    ([key, setting]) => values[key] !== undefined && values[key] !== setting.default,
+  );
+  return Object.fromEntries(differing.map(([key]) => [key, values[key]]));
+}
+
+function writeNode(node: Node, topology: Topology): Record<string, unknown> {
   return {
     name: node.name,
     host: node.host,
     role: node.role,
     ...unless(!node.bootstrap, 'bootstrap', true),
-    container: node.container,
+    ...unless(
+      topology.version === 2 && node.container === defaultContainer(node.name),
+      'container',
+      node.container,
+    ),
     ...unless(node.agentOptions.length === 0, 'agentOptions', node.agentOptions),
     ...configOf(node.config),
-    ...writeServices(node.services),
+    ...writeServices(node.services, omitsBodies(topology)),
   };
 }
 
@@ -67,16 +87,15 @@ export function writeHost(host: Host): Record<string, unknown> {
 
 /** Returns the document of a cluster that is connected by address. */
 export function addressDocument({
+  version = DOCUMENT_VERSION,
   id,
   name,
   label,
   connection,
   mute,
-}: Pick<Topology, 'id' | 'name' | 'label' | 'connection' | 'mute'>): string {
-  const document = new Document(
-    { raftyard: DOCUMENT_VERSION, id, name, label, connection, mute },
-    PARSE_OPTIONS,
-  );
+}: Pick<Topology, 'id' | 'name' | 'label' | 'connection' | 'mute'> &
+  Partial<Pick<Topology, 'version'>>): string {
+  const document = new Document({ raftyard: version, id, name, label, connection, mute }, PARSE_OPTIONS);
   document.commentBefore =
     ' A Consul cluster that is connected by address. Check it with: raftyard status FILE';
   return document.toString(PRINT_OPTIONS);
@@ -98,13 +117,13 @@ export function serialiseTopology(topology: Topology, { ssh = {}, clients = [] }
   if (topology.connection !== undefined) return addressDocument(topology);
   const document = new Document(
     {
-      raftyard: DOCUMENT_VERSION,
+      raftyard: topology.version,
       id: topology.id,
-      ...asWritten(writeSettings(SETTINGS, topology)),
+      ...writeTopLevel(topology),
       ...unless(Object.keys(ssh).length === 0, 'ssh', ssh),
       datacenters: topology.datacenters.map(({ name, nodes }, i) => ({
         name,
-        nodes: nodes.map(writeNode),
+        nodes: nodes.map((node) => writeNode(node, topology)),
         ...unless(i > 0 || clients.length === 0, 'clients', clients),
       })),
       hosts: topology.hosts.map(writeHost),
@@ -116,7 +135,7 @@ export function serialiseTopology(topology: Topology, { ssh = {}, clients = [] }
   const privatePorts = document.get('privatePorts');
   if (isSeq(privatePorts)) {
     privatePorts.flow = true;
-    privatePorts.comment = PRIVATE_PORTS;
+    if (privatePorts.items.length > 0) privatePorts.comment = PRIVATE_PORTS;
   }
   return document.toString({ ...PRINT_OPTIONS, flowCollectionPadding: false });
 }

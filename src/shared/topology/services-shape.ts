@@ -1,7 +1,9 @@
 /** Schema of services in a document, and the conversion to and from the topology. */
 import { z } from 'zod';
 import { defined } from '../values/defined.js';
-import { checkOptions, serviceOptions } from './agent-config/services.js';
+import { checkOptions, serviceOptions, versionNeeded } from './agent-config/services.js';
+import { formatOf } from './format.js';
+import { fields } from './lenient.js';
 import * as rule from './service-fields.js';
 import { text } from './text-shape.js';
 import type { Service, ServiceCheck } from './types.js';
@@ -61,6 +63,12 @@ export const check = z.strictObject({
   interval: text(rule.duration, 32).optional().describe('Time between checks, such as `10s`.'),
   timeout: text(rule.duration, 32).optional().describe('Time limit of one check.'),
   ...passedOn(checkOptions.shape),
+  output_max_size: z
+    .union([z.int().min(1), z.literal(false)])
+    .optional()
+    .describe(
+      'Bytes of a response that the check stores, which anyone who can read the catalog sees. An `http` check stores only the last byte by default; `false` leaves the size to Consul.',
+    ),
 });
 
 export const service = z.strictObject({
@@ -87,15 +95,40 @@ export const service = z.strictObject({
 type WrittenService = z.infer<typeof service>;
 type WrittenCheck = z.infer<typeof check>;
 
+/** Consul takes 0 for its own default, so the last byte of a body remains. */
+const NO_BODY = 1;
+
+/** Returns whether the HTTP checks of a topology or document store no body by default. Older agents do not start with the setting. */
+export const omitsBodies = (document: unknown): boolean =>
+  formatOf(document) === 2 &&
+  versionNeeded(String(fields(document)['image']), 'output_max_size') === undefined;
+
 /** Returns a check with Raftyard's keys for those that Consul spells differently. */
-function checkFrom({ docker_container_id: container, args, ...written }: WrittenCheck): ServiceCheck {
+function checkFrom(
+  { docker_container_id: container, args, ...written }: WrittenCheck,
+  withoutBodies: boolean,
+): ServiceCheck {
   const docker = written.docker ?? container;
   const spelled = docker === undefined ? { script: args } : { docker, command: args };
-  return { ...defined(written), ...defined(spelled) } as ServiceCheck;
+  const size = written.output_max_size ?? (withoutBodies && written.http !== undefined && NO_BODY);
+  return {
+    ...defined({ ...written, output_max_size: size || undefined }),
+    ...defined(spelled),
+  } as ServiceCheck;
 }
 
-/** Returns the services of a node with defaults filled in; nothing if it has none. */
-export function servicesFrom(written: readonly WrittenService[] | undefined): {
+/** Reverses the default of {@link checkFrom}. */
+function writeCheck(check: ServiceCheck, withoutBodies: boolean): object {
+  if (!withoutBodies || check.http === undefined) return check;
+  const size = check.output_max_size ?? false;
+  return defined({ ...check, output_max_size: size === NO_BODY ? undefined : size });
+}
+
+/** Returns the services of a node with defaults filled in; nothing if it has none. @param withoutBodies see {@link omitsBodies} */
+export function servicesFrom(
+  written: readonly WrittenService[] | undefined,
+  withoutBodies = false,
+): {
   readonly services?: readonly Service[];
 } {
   if (written === undefined || written.length === 0) return {};
@@ -107,7 +140,9 @@ export function servicesFrom(written: readonly WrittenService[] | undefined): {
         ...defined({ port, address }),
         tags: tags ?? [],
         meta: meta ?? {},
-        checks: [...checks, ...(last === undefined ? [] : [last])].map(checkFrom),
+        checks: [...checks, ...(last === undefined ? [] : [last])].map((one) =>
+          checkFrom(one, withoutBodies),
+        ),
         ...options,
       }),
     ),
@@ -115,7 +150,10 @@ export function servicesFrom(written: readonly WrittenService[] | undefined): {
 }
 
 /** Returns the services as written in a document, without defaults. */
-export function writeServices(services: readonly Service[] | undefined): Record<string, unknown> {
+export function writeServices(
+  services: readonly Service[] | undefined,
+  withoutBodies: boolean,
+): Record<string, unknown> {
   if (services === undefined || services.length === 0) return {};
   return {
     services: services.map(({ name, id, port, address, tags, meta, checks, ...options }) => ({
@@ -125,7 +163,7 @@ export function writeServices(services: readonly Service[] | undefined): Record<
       ...(tags.length === 0 ? {} : { tags }),
       ...(Object.keys(meta).length === 0 ? {} : { meta }),
       ...options,
-      ...(checks.length === 0 ? {} : { checks }),
+      ...(checks.length === 0 ? {} : { checks: checks.map((one) => writeCheck(one, withoutBodies)) }),
     })),
   };
 }

@@ -6,7 +6,7 @@ import { type Fields, fields } from './lenient.js';
 import { boolean, duration, flag, group, integer, list, string, toggle } from './setting-kinds.js';
 import { show } from './text.js';
 
-/** The search domain of a document without `defaults`, as in the tutorial: `web` resolves to `web.service.consul`. */
+/** The search domain of a document of format 1 without `defaults`, as in the tutorial: `web` resolves to `web.service.consul`. */
 export const DEFAULT_SEARCH: readonly string[] = ['service.consul'];
 
 /** Maximum number of upstream servers, more than needed: the C library uses only three entries of resolv.conf. */
@@ -73,7 +73,7 @@ export const dnsSetting = group({
           ? msg`To change Docker’s DNS settings, Raftyard restarts it even where other containers run. They restart with it.`
           : msg`Where other containers run, Docker is not restarted. A container there opts in with its dns option.`,
       description:
-        'Allow Raftyard to restart Docker Engine on a host where other containers run. Otherwise, containers there opt in with `dns:` or `--dns`. This is off by default with `defaults: 2`, and on without it.',
+        'Allow Raftyard to restart Docker Engine on a host where other containers run. Otherwise, containers there opt in with `dns:` or `--dns`.',
     }),
     localUpstream: toggle({
       onChange: 'none',
@@ -81,7 +81,7 @@ export const dnsSetting = group({
       label: msg`Ask the host’s local DNS service`,
       help: msg`The resolver asks systemd-resolved or dnsmasq on the host, so that split DNS keeps working. Otherwise, it asks the servers behind that service.`,
       description:
-        'Without `dns.upstream`, let the resolver ask a DNS service on loopback, such as systemd-resolved, if the host does. This is on by default with `defaults: 2`.',
+        'Without `dns.upstream`, let the resolver ask a DNS service on loopback, such as systemd-resolved, if the host does.',
     }),
     shortNames: toggle({
       onChange: 'none',
@@ -89,7 +89,7 @@ export const dnsSetting = group({
       label: msg`Answer single names as services`,
       help: msg`The resolver answers db as db.service.consul. While a Compose project’s own db restarts, its application can then connect to another project’s database and keep writing there. Short intranet names can stop working.`,
       description:
-        "Let the resolver answer `db` as `db.service.consul`. While a Compose project's own `db` restarts, its application can then connect to another project's database and keep writing there. Short intranet names can stop working. This is off by default with `defaults: 2`, and on without it.",
+        "Let the resolver answer `db` as `db.service.consul`. While a Compose project's own `db` restarts, its application can then connect to another project's database and keep writing there. Short intranet names can stop working.",
     }),
     watchdog: toggle({
       onChange: 'none',
@@ -143,7 +143,7 @@ export const dnsSetting = group({
       placeholder: msg`no added domains`,
       help: msg`With service.consul, the name db also finds db.service.consul. A service can then receive connections meant for an intranet host or a restarting container of the same name.`,
       description:
-        'DNS search domains that Docker gives to containers. With `service.consul`, a service can receive connections meant for an intranet host or a restarting container of the same name. The list is empty by default with `defaults: 2`.',
+        'DNS search domains that Docker gives to containers. With `service.consul`, a service can receive connections meant for an intranet host or a restarting container of the same name.',
     }),
   },
 });

@@ -7,18 +7,20 @@ import { z } from 'zod';
 import { msg } from '../text/message.js';
 import { HOSTS_AT_ONCE, LABELS } from '../values/index.js';
 import { firstWith } from '../versions/index.js';
-import { configSetting, DEFAULT_LOG_LIMIT, logLimit } from './agent-config/keys.js';
+import { configSetting, logLimitSetting } from './agent-config/keys.js';
 import { application, applicationsFrom, writeApplication } from './applications.js';
-import { defaultsSetting, withDefaults } from './defaults.js';
+import { effectiveAt } from './defaults.js';
 import * as rule from './fields.js';
+import { formatOf } from './format.js';
 import { installDockerSetting } from './install-docker.js';
 import { keptSecuritySetting } from './kept-security.js';
-import { type Fields, fields, list as listOf, writtenAt } from './lenient.js';
+import { type Fields, fields, list as listOf } from './lenient.js';
 import { muteSetting } from './mute.js';
 import { privatePortsSetting } from './private-ports.js';
 import { pullSetting } from './pull.js';
 import { registerContainersSetting } from './register-containers.js';
-import { secureSetting } from './secure-parts.js';
+import { defaultsSetting, ignoredSwitch } from './retired.js';
+import { secureOf, secureSetting } from './secure-parts.js';
 import { nodeMetaOption } from './service-fields.js';
 import {
   choice,
@@ -35,11 +37,11 @@ import { autopilotSetting, dnsSetting } from './settings-groups.js';
 import { networksSetting } from './settings-networks.js';
 import { text } from './text-shape.js';
 
-const hasAcl = (document: Fields): boolean => writtenAt(document, ['secure', 'acl']) === true;
+const hasAcl = (document: Fields): boolean => secureOf(document).acl;
 
 /** Returns whether hosts can save daily snapshots: with ACLs they need a token. */
 export const allowsSnapshots = (document: Fields): boolean =>
-  !hasAcl(document) || withDefaults(document)['snapshotToken'] === true;
+  !hasAcl(document) || effectiveAt(document, ['snapshotToken']) === true;
 
 const clientsAtOnce: Setting<number | string | undefined> = {
   ...string({
@@ -72,7 +74,7 @@ const dailySnapshots: Setting<number | undefined> = {
         ? msg`A systemd timer on each server’s host saves Consul’s state once a day. Set to 0 to disable.`
         : msg`With ACLs, no snapshots are saved until you allow a token on the servers’ hosts.`,
     description:
-      "Save a snapshot every day on each server's host, and keep this many. Snapshots contain all tokens, which give full access to the cluster. The default is 7 with `defaults: 2`, and 0, which saves none, without it. With ACLs, this needs `snapshotToken`.",
+      "Save a snapshot every day on each server's host, and keep this many. Snapshots contain all tokens, which give full access to the cluster. `0` saves none. With ACLs, this needs `snapshotToken`.",
   }),
   read: (written) => (written ? Number(written) : undefined),
 };
@@ -126,7 +128,7 @@ export const SETTINGS = {
       },
     },
     description:
-      'How the servers form a cluster. With `robust`, they can start in any order. With `classic`, they join one bootstrap server, and agents get no configuration file.',
+      'How the servers form a cluster. With `robust`, they can start in any order. With `classic`, they join one bootstrap server, and agents get no configuration file, which implies `secure: false`.',
   }),
   api: choice({
     onChange: 'restart',
@@ -230,8 +232,7 @@ export const SETTINGS = {
     placeholder: msg`Default`,
     mono: true,
     section: 'security',
-    visible: (document) =>
-      writtenAt(document, ['secure', 'tls']) === true || 'certificateLifetime' in document,
+    visible: (document) => secureOf(document).tls || 'certificateLifetime' in document,
     label: msg`Certificate lifetime`,
     help: msg`How long the servers’ certificates are valid, such as 2160h for 90 days. An apply renews them without a restart.`,
     description:
@@ -240,14 +241,14 @@ export const SETTINGS = {
   longCertificates: toggle({
     onChange: 'none',
     section: 'security',
-    visible: (document) => writtenAt(document, ['secure', 'tls']) === true,
+    visible: (document) => secureOf(document).tls,
     label: msg`Long-lived certificates`,
     help: (on) =>
       on === true
         ? msg`By default, certificates last as long as the CA, or 820 days with an exposed API. An apply renews a shorter one after half its life.`
         : msg`By default, certificates last one year. An apply renews them in the last third of their life, at most 30 days before they expire.`,
     description:
-      'Without `certificateLifetime`, let certificates last as long as the CA, or 820 days with `api: exposed`, instead of one year. An apply renews a shorter certificate after half its life, and `status` warns a year before the CA expires. This is on by default with `defaults: 2`.',
+      'Without `certificateLifetime`, let certificates last as long as the CA, or 820 days with `api: exposed`, instead of one year. An apply renews a shorter certificate after half its life, and `status` warns a year before the CA expires.',
   }),
   dns: dnsSetting,
   workdir: string({
@@ -296,18 +297,7 @@ export const SETTINGS = {
     description:
       'Additional options for `consul agent`, written as `-name=value`. Raftyard warns you about an option that it does not know.',
   }),
-  logLimit: string({
-    onChange: 'restart',
-    rule: logLimit,
-    maxLength: 16,
-    mono: true,
-    section: 'config',
-    placeholder: msg`Docker default`,
-    label: msg`Log size limit`,
-    help: msg`Disk space for each agent’s log, such as ${DEFAULT_LOG_LIMIT}.`,
-    description:
-      "Disk space that each agent's log may use, from `5MB` to `100GB`. If you leave this key out, Docker's setting applies.",
-  }),
+  logLimit: logLimitSetting,
   config: configSetting('Consul configuration for all agents.'),
   serverConfig: configSetting('Consul configuration for servers. It overrides `config`.'),
   clientConfig: configSetting('Consul configuration for clients. It overrides `config`.'),
@@ -376,7 +366,7 @@ export const SETTINGS = {
       label: msg`Allow a token for snapshots`,
       help: msg`Stored on each server’s host, readable only by root. Anyone who has it can create a token with full permissions.`,
       description:
-        "Store a token with `acl:write` on each server's host. Daily snapshots need it if the cluster has ACLs. This is on by default with `defaults: 2`.",
+        "Store a token with `acl:write` on each server's host. Daily snapshots need it if the cluster has ACLs.",
     }),
     default: undefined,
   },
@@ -391,28 +381,13 @@ export const SETTINGS = {
   hostVariables: toggle({
     onChange: 'none',
     section: 'containers',
+    visible: (document) => formatOf(document) === 1,
     label: msg`Host address in env files`,
     help: msg`Adds HOST_ADDRESS and HOST_NAME to the env files of applications.`,
     description:
-      "Add the variables `HOST_ADDRESS` and `HOST_NAME` to the applications' env files. This is on by default with `defaults: 2`.",
+      "Only for documents with `raftyard: 1`. It adds `HOST_ADDRESS` and `HOST_NAME` to the applications' env files.",
   }),
-  confirmUnverified: toggle({
-    onChange: 'none',
-    section: 'security',
-    visible: hasAcl,
-    label: msg`Ask before trusting an unverified agent`,
-    help: msg`If Raftyard cannot verify which program listens on an agent’s port, it asks before sending a token there. Otherwise it only warns.`,
-    description:
-      "If Raftyard cannot verify that the program on an agent's port is that agent, ask before sending it a token, instead of only warning. This is on by default with `defaults: 2`.",
-  }),
-  checkSecrets: toggle({
-    onChange: 'none',
-    section: 'security',
-    visible: (document) => Object.values(fields(document['secure'])).includes(true),
-    label: msg`Check secrets when an agent starts`,
-    help: msg`An agent does not start if the file with its keys and tokens is incomplete. A change takes effect when its container is next recreated.`,
-    description:
-      'Keep an agent from starting if `secret.json`, the file with its keys and tokens, is missing or incomplete. An existing agent gets this check when its container is next recreated. This is on by default with `defaults: 2`.',
-  }),
+  confirmUnverified: ignoredSwitch,
+  checkSecrets: ignoredSwitch,
   mute: muteSetting,
 };

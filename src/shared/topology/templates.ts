@@ -4,10 +4,8 @@ import { defined } from '../values/defined.js';
 import { DEFAULT_IMAGE } from '../versions/index.js';
 import { defaultApi } from './api.js';
 import { type NewHost, newTopology } from './create.js';
-import { NEW_DEFAULTS } from './defaults.js';
 import { freeName, type HostFields } from './edits.js';
-import { NEW_PRIVATE_PORTS } from './private-ports.js';
-import { FULLY_SECURED, NOT_SECURED } from './secure-parts.js';
+import { NOT_SECURED } from './secure-parts.js';
 import { serialiseTopology } from './serialise.js';
 
 /** The number of servers of each template. assets/examples has other kinds of clusters. */
@@ -39,11 +37,10 @@ export function fromTemplate(template: TemplateName, choice: TemplateChoice): st
   const secure = choice.secure !== false;
   const made = newTopology({
     name: choice.name,
-    defaults: NEW_DEFAULTS,
     image: choice.image ?? DEFAULT_IMAGE,
     bootstrap: 'robust',
     api: defaultApi({ acl: secure }, 'robust'),
-    secure: secure ? FULLY_SECURED : NOT_SECURED,
+    ...(!secure && { secure: NOT_SECURED }),
     discovery: choice.discovery === true,
     disableUpdateCheck: true,
     servers,
@@ -52,7 +49,6 @@ export function fromTemplate(template: TemplateName, choice: TemplateChoice): st
   return serialiseTopology(
     {
       ...made,
-      privatePorts: NEW_PRIVATE_PORTS,
       ...(template === 'empty' && { datacenters: [{ name: 'dc1', nodes: [] }] }),
     },
     { ssh: choice.ssh ?? {} },

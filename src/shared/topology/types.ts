@@ -3,17 +3,17 @@
 import type { CheckOptions, ServiceOptions } from './agent-config/services.js';
 import type { ConsulConfig } from './agent-config/values.js';
 import type { Connection } from './connection.js';
+import type { Format } from './format.js';
 import type { Listen } from './listen.js';
 import type { Finding } from './report.js';
 import type { HostRuntime } from './runtime.js';
+import type { SecurePart } from './secure-parts.js';
 import type { Values } from './setting-kinds.js';
 import type { SETTINGS } from './settings.js';
 import type { UnmanagedAgent } from './unmanaged.js';
 
 export type { Finding } from './report.js';
 export type { Secure } from './secure-parts.js';
-
-export const DOCUMENT_VERSION = 1;
 
 export type Role = 'server' | 'client';
 export type BootstrapStyle = Topology['bootstrap'];
@@ -24,7 +24,9 @@ export type DnsOptions = NonNullable<Topology['dns']>;
 export type AutopilotSettings = NonNullable<Topology['autopilot']>;
 
 export interface Topology extends Values<typeof SETTINGS> {
-  readonly version: typeof DOCUMENT_VERSION;
+  readonly version: Format;
+  /** The parts of `secure` that are on only because the document leaves them out; absent if there are none. */
+  readonly secureByOmission?: readonly SecurePart[];
   /** UUID; the cluster's identity on hosts (label `raftyard.cluster`). */
   readonly id: string;
   /** Set for a cluster that is connected by address. It has no datacenters or hosts, and of the settings only `name` and `label` apply. */

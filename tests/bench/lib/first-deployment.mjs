@@ -10,7 +10,10 @@ import { atMost, median, s, section, withRange } from './report.mjs';
 const SWARM_PORTS = ['2377/tcp', '7946/tcp', '7946/udp', '4789/udp'];
 
 /** The keys of a new document that a plain cluster goes without. */
-const NOT_PLAIN = ['defaults', 'api', 'secure', 'dns', 'registerContainers', 'privatePorts'];
+const NOT_PLAIN = ['api', 'secure', 'dns', 'registerContainers', 'privatePorts', 'dailySnapshots'];
+
+/** The values that turn off what a document has by default. */
+const OFF = { secure: false, privatePorts: [], dailySnapshots: 0 };
 
 const busyMs = () =>
   cpus().reduce((sum, { times }) => sum + times.user + times.nice + times.sys + times.irq, 0);
@@ -44,7 +47,7 @@ export async function initCluster(hosts, image, withoutKeys = [], furtherKeys = 
       '--service-discovery',
     ),
   );
-  for (const key of withoutKeys) delete written[key];
+  for (const key of withoutKeys) written[key] = OFF[key];
   writeFileSync(document, stringify({ ...written, ...furtherKeys }));
   const vault = ['--vault', join(home, 'vault.json'), '--vault-passphrase-file', passphrase];
   // The first plan loads the images of the registrar and the resolver on practice hosts.

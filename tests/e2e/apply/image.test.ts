@@ -1,9 +1,9 @@
 /** Where an image comes from, in the inspector: mirror, login, digest. */
 import type { Page } from 'playwright';
 import { beforeEach, describe, expect } from 'vitest';
-import { rangeTopology } from '../../../src/main/range/index.js';
 import { range } from '../../integration/support/range.js';
 import { afterEarlierTests } from '../../integration/support/steps.js';
+import { rangeTopology } from '../../support/plain-range.js';
 import { basic, guarded, standIn } from '../../unit/features/images/stand-in-registry.js';
 import { appOn } from '../fixture.js';
 

@@ -2,10 +2,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, vi } from 'vitest';
-import { rangeTopology } from '../../../src/main/range/index.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import { raftyard, range, rangeDocument } from '../../integration/support/range.js';
 import { afterEarlierTests, more } from '../../integration/support/steps.js';
+import { rangeTopology } from '../../support/plain-range.js';
 import { appOnRange } from '../fixture.js';
 
 vi.setConfig({ testTimeout: 240_000 });

@@ -1,9 +1,9 @@
 /** Rehearsals and drills in the window. */
 import { beforeEach, expect } from 'vitest';
 import { DEBIAN_CONSUL } from '../../../src/main/range/consul-images.js';
-import { rangeTopology } from '../../../src/main/range/index.js';
 import { range, rangeDocument, rootScript } from '../../integration/support/range.js';
 import { afterEarlierTests, more } from '../../integration/support/steps.js';
+import { rangeTopology } from '../../support/plain-range.js';
 import { appOnRange } from '../fixture.js';
 import { BackupsPage } from '../pages/backups.js';
 

@@ -2,10 +2,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
-import { preparePracticeHosts, rangeDown, rangeTopology, rangeUp } from '../../../src/main/range/index.js';
+import { preparePracticeHosts, rangeDown, rangeUp } from '../../../src/main/range/index.js';
 import { imageFamily } from '../../../src/shared/consul/index.js';
 import { FULLY_SECURED, isSecured, readTopology, setField } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { rangeTopology } from '../../support/plain-range.js';
 import { withFirewalld } from '../../support/shortcuts.js';
 import { givenConsul } from '../support/given.js';
 import { namesFound, STOP_WEB, startWeb } from '../support/names.js';

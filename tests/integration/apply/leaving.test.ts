@@ -2,9 +2,10 @@
 
 import Docker from 'dockerode';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import { type RangeStatus, rangeDown, rangeTopology, rangeUp } from '../../../src/main/range/index.js';
+import { type RangeStatus, rangeDown, rangeUp } from '../../../src/main/range/index.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Node, Topology } from '../../../src/shared/topology/types.js';
+import { rangeTopology } from '../../support/plain-range.js';
 import { withFirewalld, withSteadyLeader } from '../../support/shortcuts.js';
 import { givenConsul } from '../support/given.js';
 import { applyTo, changesLeft, range, rootScript, SHORT_TIMERS, statusOf, until } from '../support/range.js';

@@ -2,10 +2,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
-import { rangeDown, rangeTopology, rangeUp } from '../../../src/main/range/index.js';
+import { rangeDown, rangeUp } from '../../../src/main/range/index.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { rangeTopology } from '../../support/plain-range.js';
 import { withFirewalld } from '../../support/shortcuts.js';
 import { temporaryFolder } from '../../support/temporary.js';
 import { givenConsul } from '../support/given.js';

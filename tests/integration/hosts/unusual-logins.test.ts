@@ -2,11 +2,11 @@
 
 import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { rangeTopology } from '../../../src/main/range/index.js';
 import { english } from '../../../src/shared/text/index.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { startOrStop } from '../../support/on-connections.js';
+import { rangeTopology } from '../../support/plain-range.js';
 import { withFirewalld } from '../../support/shortcuts.js';
 import { install } from '../support/packages.js';
 import {

@@ -2,9 +2,9 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { rangeTopology } from '../../../src/main/range/index.js';
 import { edit } from '../../../src/shared/topology/document.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { rangeTopology } from '../../support/plain-range.js';
 import { temporaryFolder } from '../../support/temporary.js';
 import { bareHosts, raftyard, range, rangeDocument } from '../support/range.js';
 import { afterEarlierSteps, more } from '../support/steps.js';

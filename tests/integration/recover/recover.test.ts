@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import Docker from 'dockerode';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { preflight } from '../../../src/main/engine/index.js';
-import { type RangeStatus, rangeDown, rangeTopology, rangeUp } from '../../../src/main/range/index.js';
+import { type RangeStatus, rangeDown, rangeUp } from '../../../src/main/range/index.js';
 import { snapshotFolder } from '../../../src/main/store/snapshots/index.js';
 import { imageFamily } from '../../../src/shared/consul/index.js';
 import type { StepKind } from '../../../src/shared/plan/types.js';
@@ -15,6 +15,7 @@ import { readTopology, serialiseTopology } from '../../../src/shared/topology/in
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { has } from '../../../src/shared/versions/index.js';
 import { ClusterLife, run, summaryOf } from '../../story/cluster-life.js';
+import { rangeTopology } from '../../support/plain-range.js';
 import { temporaryFolder } from '../../support/temporary.js';
 import { givenConsul } from '../support/given.js';
 import {

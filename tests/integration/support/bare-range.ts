@@ -1,7 +1,8 @@
 /** A range of hosts without Docker, whose package source is served from this computer. */
-import { rangeDown, rangeTopology, rangeUp } from '../../../src/main/range/index.js';
+import { rangeDown, rangeUp } from '../../../src/main/range/index.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { rangeTopology } from '../../support/plain-range.js';
 import { type AptServer, aptServer } from './apt-server.js';
 import { givenConsul } from './given.js';
 import { range, rootScript } from './range.js';

@@ -23,8 +23,6 @@ import type { ConnectorPrompts, HostConnection, HostConnector } from '../../../s
 import type { Change, PlannedChange } from '../../../src/main/operations/cluster.js';
 import { ClusterOperations } from '../../../src/main/operations/cluster.js';
 import { execInHost } from '../../../src/main/range/exec.js';
-import { rangeTopology } from '../../../src/main/range/index.js';
-import type { RangeTopologyOptions } from '../../../src/main/range/topology.js';
 import type { RangeStatus } from '../../../src/main/range/types.js';
 import { journalDirectory } from '../../../src/main/store/paths.js';
 import { imageFamily } from '../../../src/shared/consul/index.js';
@@ -41,6 +39,7 @@ import type { Topology } from '../../../src/shared/topology/types.js';
 import type { ImageFamilyName } from '../../../src/shared/values/index.js';
 import { afterEachFile } from '../../support/after-file.js';
 import { ownOf } from '../../support/lane.js';
+import { type RangeTopologyOptions, rangeTopology } from '../../support/plain-range.js';
 import { shortcuts } from '../../support/shortcuts.js';
 import { temporaryFolder } from '../../support/temporary.js';
 import { sourceOf } from './secrets.js';

@@ -6,7 +6,7 @@ import { askDns } from '../../../src/main/consul/dns.js';
 import type { ClusterSecrets } from '../../../src/main/engine/index.js';
 import type { ProgressEvent } from '../../../src/main/engine/types.js';
 import { execInHost } from '../../../src/main/range/exec.js';
-import { preparePracticeHosts, rangeDown, rangeTopology, rangeUp } from '../../../src/main/range/index.js';
+import { preparePracticeHosts, rangeDown, rangeUp } from '../../../src/main/range/index.js';
 import type { RangeStatus } from '../../../src/main/range/types.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import type { DnsReply, RecordType } from '../../../src/shared/live/index.js';
@@ -23,6 +23,7 @@ import {
   watcher,
 } from '../../lookups/programs.mjs';
 import { startOutside } from '../../lookups/upstream.mjs';
+import { rangeTopology } from '../../support/plain-range.js';
 import { temporaryFolder } from '../../support/temporary.js';
 import { givenConsul, givenSuite } from './given.js';
 import {

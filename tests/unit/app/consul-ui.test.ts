@@ -16,7 +16,7 @@ import { admit, mayOpenTunnel, Tunnel, tunnelName } from '../../../src/main/app/
 import type { HostConnection, HostConnector } from '../../../src/main/host/types.js';
 import { CHANGES_MS, Changes } from '../../../src/main/ipc/changes.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
-import { newTopology } from '../../../src/shared/topology/index.js';
+import { newTopology } from '../../support/plain-topology.js';
 import { visit } from '../../support/visit.js';
 
 const HOST = 'c-12345678';

@@ -15,8 +15,9 @@ import {
 import { MANAGEMENT_TOKEN, READ_TOKEN } from '../../../src/shared/desired/index.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 import type { Restored, SavedSnapshot, SnapshotContent } from '../../../src/shared/snapshots/index.js';
-import { FULLY_SECURED, newTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
+import { FULLY_SECURED, serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { newTopology } from '../../support/plain-topology.js';
 import { temporaryFolder } from '../../support/temporary.js';
 import { threeServers } from '../plan/fixture.js';
 import { REAL, recordFor } from '../store/real-snapshot.js';

@@ -14,7 +14,8 @@ import type { FolderArchive } from '../../../src/shared/probes/snapshot-folder.j
 import { complete, gapOf, mapReading, partial, visibleIn } from '../../../src/shared/reading.js';
 import type { StoredSnapshot } from '../../../src/shared/snapshots/index.js';
 import { actionsOf, english } from '../../../src/shared/text/index.js';
-import { NOT_SECURED, newTopology } from '../../../src/shared/topology/index.js';
+import { NOT_SECURED } from '../../../src/shared/topology/index.js';
+import { newTopology } from '../../support/plain-topology.js';
 import { appliedFacts, bareFacts } from '../plan/fixture.js';
 import { knowing, VALUES } from '../plan/secured.js';
 import {

@@ -5,8 +5,8 @@ import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, type PlanOptions, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan, Step } from '../../../src/shared/plan/types.js';
 import { english, renderMessages } from '../../../src/shared/text/index.js';
-import { newTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { newTopology } from '../../support/plain-topology.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
 
 const stepOf = (plan: Plan): Step | undefined => plan.steps.find(({ action }) => action.kind === 'autopilot');

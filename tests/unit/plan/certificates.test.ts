@@ -15,7 +15,8 @@ import { changeCount, type PlanSecrets, planApply } from '../../../src/shared/pl
 import { certificateValidity } from '../../../src/shared/plan/security/certificate-dates.js';
 import type { Step } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
-import { FULLY_SECURED, newTopology } from '../../../src/shared/topology/index.js';
+import { FULLY_SECURED } from '../../../src/shared/topology/index.js';
+import { newTopology } from '../../support/plain-topology.js';
 import { appliedFacts, bareFacts } from './fixture.js';
 import { before, blockers, knowing, STAGES, stepsOfKind, VALUES } from './secured.js';
 

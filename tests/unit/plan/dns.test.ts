@@ -6,8 +6,8 @@ import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, outlineOf, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan, Step } from '../../../src/shared/plan/types.js';
 import { renderMessages } from '../../../src/shared/text/index.js';
-import { newTopology } from '../../../src/shared/topology/index.js';
 import type { DnsOptions } from '../../../src/shared/topology/types.js';
+import { newTopology } from '../../support/plain-topology.js';
 import {
   absent,
   after,

@@ -2,8 +2,8 @@
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import { routeTargets } from '../../../src/shared/plan/scale.js';
-import { newTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { newTopology } from '../../support/plain-topology.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
 
 /** Includes every address of {@link fleet}. */

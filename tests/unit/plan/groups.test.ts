@@ -6,8 +6,8 @@ import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import { groupsOf, outlineOf, planApply } from '../../../src/shared/plan/index.js';
 import { requestOf } from '../../../src/shared/plan/request/index.js';
 import { english } from '../../../src/shared/text/index.js';
-import { newTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { newTopology } from '../../support/plain-topology.js';
 import { appliedFacts, bareFacts } from './fixture.js';
 
 const hosts = Array.from({ length: 12 }, (_, n) => ({ name: `docker${n + 1}`, address: `192.0.2.${n + 1}` }));

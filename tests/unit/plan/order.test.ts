@@ -5,13 +5,9 @@ import { sha256Hex } from '../../../src/shared/digest.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, type PlanSecrets, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan, Step } from '../../../src/shared/plan/types.js';
-import {
-  NOT_SECURED,
-  newTopology,
-  readTopology,
-  serialiseTopology,
-} from '../../../src/shared/topology/index.js';
+import { NOT_SECURED, readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { newTopology } from '../../support/plain-topology.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
 import { before, stepsOfKind } from './secured.js';
 

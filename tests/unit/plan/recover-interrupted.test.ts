@@ -10,7 +10,7 @@ import { blockingIssues, planApply } from '../../../src/shared/plan/index.js';
 import { sectionsOf } from '../../../src/shared/plan/sections.js';
 import type { Plan, Step } from '../../../src/shared/plan/types.js';
 import { actionsOf, english } from '../../../src/shared/text/index.js';
-import { newTopology } from '../../../src/shared/topology/index.js';
+import { newTopology } from '../../support/plain-topology.js';
 import { afterLoss, idOf } from './outage.js';
 
 const hosts = [1, 2, 3, 4, 5].map((n) => ({ name: `docker0${n}`, address: `192.0.2.${n}` }));

@@ -6,7 +6,7 @@ import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
-import { newTopology } from '../../../src/shared/topology/index.js';
+import { newTopology } from '../../support/plain-topology.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
 import { afterLoss as after, idOf, type Seat } from './outage.js';
 import { withoutDocker } from './six-hosts.js';

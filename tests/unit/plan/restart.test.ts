@@ -8,7 +8,7 @@ import type { ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { blockingIssues, isOmission } from '../../../src/shared/plan/index.js';
 import type { RestartRequest } from '../../../src/shared/plan/operation-data/restart.js';
 import { actionsOf, english, msg } from '../../../src/shared/text/index.js';
-import { newTopology } from '../../../src/shared/topology/index.js';
+import { newTopology } from '../../support/plain-topology.js';
 import { bareFacts } from './fixture.js';
 
 const hosts = [1, 2, 3, 4, 5].map((n) => ({ name: `host${n}`, address: `192.0.2.${n}` }));

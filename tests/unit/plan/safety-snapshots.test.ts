@@ -7,8 +7,9 @@ import { blockingIssues, driftOf, outlineOf, planApply } from '../../../src/shar
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { withSavedSnapshots } from '../../../src/shared/run/snapshots.js';
 import { english, renderMessages } from '../../../src/shared/text/index.js';
-import { NOT_SECURED, newTopology } from '../../../src/shared/topology/index.js';
+import { NOT_SECURED } from '../../../src/shared/topology/index.js';
 import type { Node, Topology } from '../../../src/shared/topology/types.js';
+import { newTopology } from '../../support/plain-topology.js';
 import { appliedFacts, bareFacts, threeServers } from './fixture.js';
 import { afterLoss, idOf } from './outage.js';
 import { before, stepsOfKind } from './secured.js';

@@ -1,8 +1,8 @@
 import type { Facts, HostFacts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import type { Plan, Step, StepKind } from '../../../src/shared/plan/types.js';
-import { newTopology } from '../../../src/shared/topology/index.js';
 import type { Node, Topology } from '../../../src/shared/topology/types.js';
+import { newTopology } from '../../support/plain-topology.js';
 import { appliedFacts, bareFacts } from './fixture.js';
 
 const hosts = Array.from({ length: 6 }, (_, index) => ({

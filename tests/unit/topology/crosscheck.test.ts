@@ -1,12 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import {
-  type NewHost,
-  newTopology,
-  readTopology,
-  serialiseTopology,
-} from '../../../src/shared/topology/index.js';
+import { type NewHost, readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
 import { DEFAULT_IMAGE } from '../../../src/shared/versions/index.js';
+import { newTopology } from '../../support/plain-topology.js';
 import { codes, GOOD, only, spoil } from './documents.js';
 
 const hosts = (n: number): NewHost[] =>

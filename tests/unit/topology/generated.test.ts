@@ -6,11 +6,11 @@ import {
   allNodes,
   hostOf,
   MAX_FINDINGS,
-  newTopology,
   readTopology,
   serialiseTopology,
   TopologyDocument,
 } from '../../../src/shared/topology/index.js';
+import { newTopology } from '../../support/plain-topology.js';
 import { runs } from '../generated.js';
 import { arbitraryTopology } from './arbitrary.js';
 import { GOOD } from './documents.js';

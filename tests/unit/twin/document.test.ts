@@ -1,13 +1,9 @@
 /** A twin's document has the cluster's shape, and no references to other machines. */
 import { expect, it } from 'vitest';
 import { serversIn, twinOf } from '../../../src/main/twin/twin.js';
-import {
-  FULLY_SECURED,
-  newTopology,
-  readTopology,
-  serialiseTopology,
-} from '../../../src/shared/topology/index.js';
+import { FULLY_SECURED, readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Node, Topology } from '../../../src/shared/topology/types.js';
+import { newTopology } from '../../support/plain-topology.js';
 import { threeServers } from '../plan/fixture.js';
 
 const plain = threeServers();

@@ -4,8 +4,7 @@ import { groupBy } from '../../../shared/group-by.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import { sharedConfigs } from '../../../shared/topology/agent-config/import.js';
 import { configOf } from '../../../shared/topology/agent-config/keys.js';
-import { SAFEGUARDS } from '../../../shared/topology/defaults.js';
-import { newTopology, SETTINGS, serialiseTopology } from '../../../shared/topology/index.js';
+import { foundTopology, SETTINGS, serialiseTopology } from '../../../shared/topology/index.js';
 import type { Datacenter, Node, Topology } from '../../../shared/topology/types.js';
 import { defined } from '../../../shared/values/defined.js';
 import { settingOf } from '../../probes/agent/agent-config.js';
@@ -88,7 +87,7 @@ export function documentOf(agents: readonly Described[], connected?: Topology): 
     config: classic ? {} : found.settings.config,
   });
   const { settings, ownOf } = sharedConfigs(agents.map(configured));
-  const base: Topology = newTopology({
+  const base: Topology = foundTopology({
     name: connected?.name ?? 'imported',
     image: imagesOf(agents)[0] ?? '',
     bootstrap: classic ? 'classic' : 'robust',
@@ -118,7 +117,6 @@ export function documentOf(agents: readonly Described[], connected?: Topology): 
     // Enable it if any agent has it, so that no recreated agent loses its metrics.
     ...(agents.some(({ prometheus }) => prometheus) ? { prometheus: true } : {}),
     agentOptions: [...common],
-    ...SAFEGUARDS,
     ...settings,
     datacenters: groups.map((group, index) =>
       datacenterOf(names[index] ?? '', group, common, (agent) => configOf(ownOf(configured(agent)))),

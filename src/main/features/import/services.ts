@@ -5,7 +5,7 @@ import { type ConsulConfig, checksIn } from '../../../shared/topology/agent-conf
 import { readTopology } from '../../../shared/topology/index.js';
 import { list } from '../../../shared/topology/lenient.js';
 import { show } from '../../../shared/topology/text.js';
-import { DOCUMENT_VERSION, type Finding, type Service } from '../../../shared/topology/types.js';
+import type { Finding, Service } from '../../../shared/topology/types.js';
 
 export interface ImportedServices {
   readonly services: readonly Service[];
@@ -17,7 +17,8 @@ export interface ImportedServices {
 function asInDocument(definition: ConsulConfig, image: string): Service | Finding | undefined {
   const { topology, findings } = readTopology(
     JSON.stringify({
-      raftyard: DOCUMENT_VERSION,
+      // In this format, a key that a definition lacks has Consul's default, as it has on the agent.
+      raftyard: 1,
       id: globalThis.crypto.randomUUID(),
       name: 'imported',
       image,

@@ -1,6 +1,7 @@
 /** The palette's entries for the things in a cluster: nodes, hosts, services, keys and settings. */
 import { Box, FileKey, HardDrive, KeyRound, Layers, Server, SlidersHorizontal } from 'lucide-react';
 import { type Message, msg } from '../../../shared/text/index.js';
+import { isRetired } from '../../../shared/topology/defaults.js';
 import type { SectionName } from '../../../shared/topology/setting-kinds.js';
 import { NAMED_SETTINGS } from '../../../shared/topology/setting-labels.js';
 import { openApplication, openKey, openService } from '../../commands/pages.js';
@@ -29,7 +30,7 @@ const SECTION_SYNONYMS: Readonly<Record<SectionName, Message>> = {
 
 export const settingEntries = (): readonly Entry[] =>
   NAMED_SETTINGS.filter(
-    ({ path }) => !['applications', 'mute', 'defaults'].includes(path[0] ?? '') && offers().hosts,
+    ({ path: [key = ''] }) => !['applications', 'mute'].includes(key) && !isRetired(key) && offers().hosts,
   ).map(({ path, label, section }) => ({
     group: 'setting',
     icon: SlidersHorizontal,

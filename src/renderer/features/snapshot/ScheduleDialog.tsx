@@ -2,7 +2,8 @@ import { Button, Checkbox, NumberInput, Stack, Switch } from '@mantine/core';
 import { useState } from 'react';
 import { savesDaily } from '../../../shared/desired/index.js';
 import { msg } from '../../../shared/text/index.js';
-import { defaultAt, NEW_DEFAULTS } from '../../../shared/topology/defaults.js';
+import { defaultAt } from '../../../shared/topology/defaults.js';
+import { DOCUMENT_VERSION } from '../../../shared/topology/format.js';
 import { SETTINGS, setField, type Topology } from '../../../shared/topology/index.js';
 import { showPlan } from '../../commands/commands.js';
 import { attempt } from '../../commands/notify.js';
@@ -10,7 +11,7 @@ import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
 import { DialogButtons, Form, FormDialog } from '../../ui/dialogs.js';
 
-const USUALLY_KEPT = Number(defaultAt({ defaults: NEW_DEFAULTS }, ['dailySnapshots']));
+const USUALLY_KEPT = Number(defaultAt({ raftyard: DOCUMENT_VERSION }, ['dailySnapshots']));
 
 function range(key: 'dailySnapshots' | 'snapshotDays') {
   const { field } = SETTINGS[key];

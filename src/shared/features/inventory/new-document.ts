@@ -2,16 +2,13 @@
 
 import { groupBy } from '../../group-by.js';
 import { defaultApi } from '../../topology/api.js';
-import { NEW_DEFAULTS } from '../../topology/defaults.js';
 import {
-  FULLY_SECURED,
   type HostFields,
   NOT_SECURED,
   newTopology,
   type Role,
   serialiseTopology,
 } from '../../topology/index.js';
-import { NEW_PRIVATE_PORTS } from '../../topology/private-ports.js';
 import { compactRanges, isDnsLabel, isIpAddress } from '../../values/index.js';
 
 export const DEFAULT_SERVERS = 3;
@@ -106,10 +103,9 @@ export function documentFromHosts({
   );
   const topology = newTopology({
     name,
-    defaults: NEW_DEFAULTS,
     ...(image === undefined ? {} : { image }),
     api: defaultApi({ acl: secure }, 'robust'),
-    secure: secure ? FULLY_SECURED : NOT_SECURED,
+    ...(!secure && { secure: NOT_SECURED }),
     discovery,
     servers: roles.filter((role) => role === 'server').length,
     hosts: written,
@@ -131,5 +127,5 @@ export function documentFromHosts({
     addresses: compactRanges(members.map(({ address }) => address)),
     ...(Object.keys(members[0]?.ssh ?? {}).length === 0 ? {} : { ssh: members[0]?.ssh }),
   }));
-  return serialiseTopology({ ...topology, datacenters, privatePorts: NEW_PRIVATE_PORTS }, { ssh, clients });
+  return serialiseTopology({ ...topology, datacenters }, { ssh, clients });
 }

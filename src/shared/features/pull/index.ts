@@ -10,12 +10,12 @@ import { readTopology } from '../../topology/read.js';
 import { rewrite } from '../../topology/rewrite.js';
 import { writeHost } from '../../topology/serialise.js';
 import { readSource } from '../../topology/source.js';
-import type { SshSettings } from '../../topology/types.js';
+import type { SshSettings, Topology } from '../../topology/types.js';
 import { defined } from '../../values/defined.js';
 import { needingConsent, type SensitiveValue } from './consent.js';
 import { mergedHosts } from './logins.js';
 import { type Choose, type Difference, differences, mergeValues } from './three-way.js';
-import { clusterValues, PRIMARY } from './values.js';
+import { clusterValues, PRIMARY, spellingFor } from './values.js';
 import { type Parsed, writtenValues } from './written.js';
 
 export type { SensitiveValue } from './consent.js';
@@ -66,7 +66,7 @@ export interface MergeInput {
 }
 
 /**
- * Merges the applied document into ours. Our comments, layout, edits and SSH settings stay.
+ * Merges the applied document into ours. Our format, comments, layout, edits and SSH settings stay.
  * @throws RaftyardError invalid-topology if ours is invalid; conflict if theirs is invalid or another cluster's, or the result is invalid
  */
 export function mergeDocuments(input: MergeInput, choose: Choose = () => undefined): Merge {
@@ -75,8 +75,10 @@ export function mergeDocuments(input: MergeInput, choose: Choose = () => undefin
   const ours = parseOurs(input.ours);
   const theirs = parseApplied(input.theirs, ours.topology.id);
   const base = input.base === undefined ? undefined : readTopology(input.base).topology;
-  const [mine, other] = [clusterValues(ours.topology), clusterValues(theirs.topology)];
-  const { merged, conflicts } = mergeValues(base && clusterValues(base), mine, other, choose);
+  const spelling = spellingFor(ours.topology, theirs.topology, base);
+  const valuesOf = (topology: Topology): Fields => clusterValues(topology, spelling);
+  const [mine, other] = [valuesOf(ours.topology), valuesOf(theirs.topology)];
+  const { merged, conflicts } = mergeValues(base && valuesOf(base), mine, other, choose);
   const open = conflicts.filter(({ key }) => choose(key) === undefined);
   if (open.length > 0) return { text: input.ours, conflicts, open, sensitive: [], kept: [] };
   const { hosts, taken } = mergedHosts(
@@ -90,7 +92,7 @@ export function mergeDocuments(input: MergeInput, choose: Choose = () => undefin
     merged['defaults'] === mine['defaults']
       ? ours
       : parseOurs(rewrite(input.ours, defined({ ...ours.written, defaults: merged['defaults'] })));
-  const text = rewrite(input.ours, writtenValues(start, theirs, merged, hosts));
+  const text = rewrite(input.ours, writtenValues(start, theirs, merged, hosts, spelling));
   const { topology } = parse(
     text,
     (problem) =>
@@ -98,12 +100,14 @@ export function mergeDocuments(input: MergeInput, choose: Choose = () => undefin
         hint: msg`Change or undo that edit in your document, then pull again.`,
       }),
   );
-  const result = clusterValues(topology);
+  const result = valuesOf(topology);
   // Hosts may have been kept, and the primary datacenter removed.
-  const [lost] = differences(
-    { ...withoutDefaults(result), hosts: [], [PRIMARY]: '' },
-    { ...withoutDefaults(merged), hosts: [], [PRIMARY]: '' },
-  );
+  const comparable = (values: Fields): Fields => ({
+    ...(spelling.byMeaning ? values : withoutDefaults(values)),
+    hosts: [],
+    [PRIMARY]: '',
+  });
+  const [lost] = differences(comparable(result), comparable(merged));
   if (lost !== undefined)
     throw new RaftyardError('conflict', msg`${lost.key} cannot be merged automatically`, {
       hint: msg`Set it to ${lost.theirs ?? msg`(not set)`} in your document, then pull again.`,
@@ -158,7 +162,11 @@ export function recoverDocument(document: string, id: string, login: SshSettings
     const foreign = Object.entries(fields(ssh)).filter(([key, value]) => value !== typed[key]);
     return [host.name, defined({ address: advertise && address, ...Object.fromEntries(foreign) })];
   });
-  return { text, name: result.name, sensitive: needingConsent({}, clusterValues(result), new Map(taken)) };
+  return {
+    text,
+    name: result.name,
+    sensitive: needingConsent({}, clusterValues(result, spellingFor(result)), new Map(taken)),
+  };
 }
 
 /** Returns the changes between two texts as the lines of a unified diff, without control characters. */

@@ -1,10 +1,10 @@
 /** Plain values of a document, in a form that does not depend on how it is written. */
 
 import { own } from '../../topology/compare.js';
-import { asWritten } from '../../topology/defaults.js';
+import { asWritten, spelledOut, withoutRetired } from '../../topology/defaults.js';
 import { type Fields, fields, list } from '../../topology/lenient.js';
 import { writeHost } from '../../topology/serialise.js';
-import { writeServices } from '../../topology/services-shape.js';
+import { omitsBodies, writeServices } from '../../topology/services-shape.js';
 import { writeSettings } from '../../topology/setting-kinds.js';
 import { SETTINGS } from '../../topology/settings.js';
 import type { Node, Topology } from '../../topology/types.js';
@@ -48,20 +48,39 @@ export const isNamedList = ({ pattern }: Place): boolean =>
 /** Stands for the order of the datacenters, of which only the first matters. */
 export const PRIMARY = 'primaryDatacenter';
 
-const nodeValues = ({ services, agentOptions, bootstrap, ...node }: Node): Fields =>
+const nodeValues = ({ services, agentOptions, bootstrap, ...node }: Node, withoutBodies: boolean): Fields =>
   defined({
     ...node,
     bootstrap: bootstrap || undefined,
     agentOptions: agentOptions.length > 0 ? agentOptions : undefined,
-    ...writeServices(services),
+    ...writeServices(services, withoutBodies),
   });
 
+/** How the documents of one merge are turned into values. */
+export interface Spelling {
+  /** Every default is spelled out, so that the values mean the same in each format. Otherwise all documents have format 1. */
+  readonly byMeaning: boolean;
+  /** Checks are written as in our document: see {@link omitsBodies}. */
+  readonly withoutBodies: boolean;
+}
+
+export const spellingFor = (ours: Topology, ...others: readonly (Topology | undefined)[]): Spelling => ({
+  byMeaning: [ours, ...others].some((one) => one?.version === 2),
+  withoutBodies: omitsBodies(ours),
+});
+
 /** Returns what a topology says about the cluster: with client groups expanded and defaults filled in, and without SSH settings. */
-export function clusterValues(topology: Topology): Fields {
+export function clusterValues(topology: Topology, { byMeaning, withoutBodies }: Spelling): Fields {
+  const settings = writeSettings(SETTINGS, topology);
   return {
-    ...asWritten(writeSettings(SETTINGS, topology)),
+    ...(byMeaning
+      ? { ...withoutRetired(spelledOut(settings)), secure: topology.secure }
+      : asWritten({ ...settings, raftyard: 1 })),
     [PRIMARY]: topology.datacenters[0]?.name,
-    datacenters: topology.datacenters.map(({ name, nodes }) => ({ name, nodes: nodes.map(nodeValues) })),
+    datacenters: topology.datacenters.map(({ name, nodes }) => ({
+      name,
+      nodes: nodes.map((node) => nodeValues(node, withoutBodies)),
+    })),
     // With an address for Consul, the one for SSH is personal: it can be an alias or a tunnel.
     hosts: topology.hosts.map((host) =>
       defined({

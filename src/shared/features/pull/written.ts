@@ -1,8 +1,10 @@
 /** Expresses merged values the way a document is written: with its spellings, omitted defaults, client groups and shared SSH settings. */
 
 import { equal, own } from '../../topology/compare.js';
+import { withoutDefaults } from '../../topology/defaults.js';
 import { defaultContainer } from '../../topology/draft.js';
 import { type Fields, fields, isFields, list } from '../../topology/lenient.js';
+import { secureFrom, secureOf, writtenSecure } from '../../topology/secure-parts.js';
 import { writeHost } from '../../topology/serialise.js';
 import { inheritedSsh } from '../../topology/shared-ssh.js';
 import type { Topology } from '../../topology/types.js';
@@ -18,6 +20,7 @@ import {
   nameOf,
   type Place,
   PRIMARY,
+  type Spelling,
   TOP,
 } from './values.js';
 
@@ -108,6 +111,19 @@ function writtenDatacenter(
   return defined({ ...written, name: merged['name'], nodes, clients: keepsGroups ? clients : undefined });
 }
 
+/** Returns settings in which the keys that a merge has changed are written as our format does, without the defaults that were spelled out. */
+function inOurFormat(changed: Fields, { written, topology }: Parsed, merged: Fields): Fields {
+  const secure = secureFrom(fields(merged['secure']));
+  const isSecureKept = equal(secureOf({ ...changed, secure: written['secure'] }), secure);
+  // Format 1 needs some of its defaults written out.
+  const short = topology.version === 1 ? changed : withoutDefaults(changed);
+  const isNew = (key: string): boolean => !isFields(written[key]) && !equal(changed[key], written[key]);
+  return defined({
+    ...Object.fromEntries(keysOf(changed).map((key) => [key, isNew(key) ? short[key] : changed[key]])),
+    secure: isSecureKept ? written['secure'] : writtenSecure(changed, secure),
+  });
+}
+
 /**
  * Returns the values to write into our document.
  * @param mergedHosts with their SSH settings
@@ -117,8 +133,9 @@ export function writtenValues(
   theirs: Parsed,
   merged: Fields,
   mergedHosts: readonly Fields[],
+  spelling: Spelling,
 ): Fields {
-  const old = clusterValues(ours.topology);
+  const old = clusterValues(ours.topology, spelling);
   const hosts: Hosts = {
     before: byName(ours.topology.hosts.map((host) => ({ ssh: {}, ...writeHost(host) }))),
     after: byName(mergedHosts),
@@ -156,8 +173,9 @@ export function writtenValues(
     datacenters: [],
     hosts: [],
   });
+  const changed = fields(carried(ours.written, settings(old), settings(merged), TOP));
   return {
-    ...fields(carried(ours.written, settings(old), settings(merged), TOP)),
+    ...(spelling.byMeaning ? inOurFormat(changed, ours, merged) : changed),
     datacenters,
     hosts: entries,
   };

@@ -16,8 +16,10 @@ import {
   type TopologyDocument,
   writtenAt,
 } from '../../topology/index.js';
-import { list } from '../../topology/lenient.js';
+import { fields, list } from '../../topology/lenient.js';
 import { type Listen, PROTOCOLS, type Protocol, portOf } from '../../topology/listen.js';
+import { setSecure } from '../../topology/secure-edits.js';
+import { NOT_SECURED, secureFrom } from '../../topology/secure-parts.js';
 import { endpoint } from '../../values/index.js';
 import { flagName } from '../../versions/index.js';
 
@@ -75,6 +77,9 @@ function addMissing(document: TopologyDocument, at: DocumentPath, keys: Document
       addMissing(document, [...at, key], value);
 }
 
+/** A record lists the parts of `secure` that are on, whatever the document's format. */
+const isSecureKey = (path: DocumentPath): boolean => path.join('.') === 'secure';
+
 const hasDefault = (topology: Topology, key: string): boolean =>
   [undefined, writtenAt(SETTINGS, [key, 'default'])].includes(writtenAt(topology, [key]));
 
@@ -120,8 +125,11 @@ export function managedDocument(text: string, topology: Topology, records: Recor
     for (const { record } of places.toReversed())
       for (const [key, value] of Object.entries(record.agent.clusterKeys))
         if (hasDefault(topology, key)) document.set([key], value as DocumentValue);
+    // Without a record of `secure`, the document keeps its own, which the robust style may have to spell out.
+    if (topology.bootstrap !== 'robust') setSecure(document, topology.secure);
     for (const { path, value } of places[0]?.record.security ?? [])
-      document.set(path, value as DocumentValue);
+      if (isSecureKey(path)) setSecure(document, secureFrom(fields(value)));
+      else document.set(path, value as DocumentValue);
     for (const index of topology.hosts.keys())
       for (const key of IMPORTED_KEYS)
         if (document.get(['hosts', index, key]) !== undefined) document.delete(['hosts', index, key]);
@@ -154,7 +162,9 @@ export function managedDocument(text: string, topology: Topology, records: Recor
 export const importedDocument = (text: string, topology: Topology, records: Records): string =>
   edit(text, (document) => {
     for (const { record, hostAt } of placesOf(topology, records)) {
-      for (const { path } of record.security) document.delete(path);
+      for (const { path } of record.security)
+        if (isSecureKey(path)) setSecure(document, NOT_SECURED);
+        else document.delete(path);
       document.delete(['keptSecurity']);
       for (const key of ['listen', 'runtime']) document.delete([...hostAt, key]);
       addMissing(document, hostAt, record.imported);

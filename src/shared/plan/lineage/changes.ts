@@ -1,5 +1,6 @@
 /** Compares documents by what they deploy. SSH settings and the names of hosts are left out: they can differ between operators. */
 import { digestOf } from '../../digest.js';
+import { spelledOut, withoutRetired } from '../../topology/defaults.js';
 import type { Topology } from '../../topology/types.js';
 
 /** A difference in one key, such as `applications.billing`. */
@@ -40,7 +41,9 @@ function collect(keys: Map<string, string>, key: string, value: unknown): void {
   else if (value !== undefined) keys.set(key, JSON.stringify(value));
 }
 
-function keysOf({ hosts, datacenters, ...settings }: Topology): Keys {
+function keysOf(topology: Topology, byMeaning = false): Keys {
+  const { hosts, datacenters, secureByOmission: _omitted, ...given } = topology;
+  const settings = byMeaning ? withoutRetired(spelledOut(given)) : given;
   const byName = new Map(hosts.map((host) => [host.name, host]));
   const nodes = datacenters.flatMap(({ name: datacenter, nodes: own }) =>
     own.map(({ host, ...node }) => {
@@ -49,11 +52,18 @@ function keysOf({ hosts, datacenters, ...settings }: Topology): Keys {
     }),
   );
   const keys = new Map<string, string>();
-  collect(keys, '', { ...settings, nodes });
+  // The format deploys nothing. The digests of earlier revisions include its number.
+  collect(keys, '', { ...settings, version: 1, nodes });
   return keys;
 }
 
-/** Returns a digest that is equal for documents without {@link documentChanges}. */
+/** Returns the keys of topologies in a form in which they can be compared: by their meaning, if the formats have different defaults. */
+function comparable<Topologies extends readonly Topology[]>(...all: Topologies) {
+  const isMixed = all.some(({ version }) => version !== all[0]?.version);
+  return all.map((one) => keysOf(one, isMixed)) as { [Index in keyof Topologies]: Keys };
+}
+
+/** Returns a digest that is equal for documents of one format without {@link documentChanges}. */
 export const deployedDigest = (topology: Topology): string =>
   digestOf([...keysOf(topology)].sort(([a], [b]) => (a < b ? -1 : 1)));
 
@@ -74,12 +84,10 @@ function withoutItemKeys(changes: readonly KeyChange[]): readonly KeyChange[] {
 
 /** Returns the changes from one document to another. */
 export const documentChanges = (before: Topology, after: Topology): readonly KeyChange[] =>
-  withoutItemKeys(differences(keysOf(before), keysOf(after)));
+  withoutItemKeys(differences(...comparable(before, after)));
 
 /** Returns the changes from `base` to `theirs` that `ours` does not have. */
 export function undoneChanges(base: Topology, theirs: Topology, ours: Topology): readonly KeyChange[] {
-  const own = keysOf(ours);
-  return withoutItemKeys(
-    differences(keysOf(base), keysOf(theirs)).filter(({ key, after }) => own.get(key) !== after),
-  );
+  const [old, other, own] = comparable(base, theirs, ours);
+  return withoutItemKeys(differences(old, other).filter(({ key, after }) => own.get(key) !== after));
 }

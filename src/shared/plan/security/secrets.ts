@@ -25,6 +25,7 @@ import { fileAt } from '../host/files.js';
 import { type HostInput, securedParts } from '../host/steps.js';
 import type { IssueCode } from '../issue-codes.js';
 import { isSkipped } from '../skipped.js';
+import { omissionBlocker } from './by-omission.js';
 import { caFileOf, replacesCa } from './ca-progress.js';
 import { type CertificateDates, caIssue } from './certificate-dates.js';
 import type { PlannedExposure } from './exposed-access.js';
@@ -205,6 +206,8 @@ export function secretIssues(
     builder.issue({ severity: 'blocker', code, message, hint, ...(host === undefined ? {} : { host }) });
   turnedOff(topology, nodes, facts, block);
   if (!isSecured(topology.secure)) return;
+  const unstated = omissionBlocker(topology, facts);
+  if (unstated !== null) builder.issue(unstated);
   if (secrets === undefined) {
     block(
       'secrets-needed',

@@ -1,8 +1,10 @@
 /** The document's `config`, `serverConfig`, `clientConfig` and `logLimit`: settings of the agents beyond Raftyard's own keys. */
+import { z } from 'zod';
 import { msg } from '../../text/message.js';
 import type { Rule } from '../fields.js';
-import { custom } from '../setting-kinds.js';
+import { custom, type Setting, string } from '../setting-kinds.js';
 import { show } from '../text.js';
+import { refuse } from '../text-shape.js';
 import { type ConsulConfig, consulConfig, mergeConfigs } from './values.js';
 
 /** Each key is absent if it is empty. */
@@ -17,7 +19,6 @@ export interface AgentSettings {
 /** The keys with a configuration at the top of a document, least specific first. */
 export const CONFIG_KEYS = ['config', 'serverConfig', 'clientConfig'] as const;
 
-/** `logLimit` of new documents. */
 export const DEFAULT_LOG_LIMIT = '100MB';
 
 /** Returns a `logLimit` in megabytes; NaN if it is malformed. */
@@ -27,10 +28,35 @@ export function megabytesOf(limit: string): number {
 }
 
 /** Validates a `logLimit`. */
-export const logLimit: Rule = (v) =>
+const logLimit: Rule = (v) =>
   megabytesOf(v) >= 5 && megabytesOf(v) <= 100_000
     ? undefined
     : { code: 'bad-size', message: msg`"${show(v)}" is not a size from 5MB to 100GB, such as 100MB` };
+
+export const logLimitSetting: Setting<string | undefined> = {
+  ...string({
+    onChange: 'restart',
+    rule: logLimit,
+    mono: true,
+    section: 'config',
+    placeholder: msg`Docker default`,
+    label: msg`Log size limit`,
+    help: msg`Disk space for each agent’s log, such as ${DEFAULT_LOG_LIMIT}.`,
+    description:
+      "Disk space that each agent's log may use, from `5MB` to `100GB`. With `false`, Docker's setting applies.",
+  }),
+  schema: z
+    .unknown()
+    .superRefine((written, context) => {
+      const problem =
+        written === false
+          ? undefined
+          : logLimit(typeof written === 'string' ? written : JSON.stringify(written));
+      if (problem !== undefined) refuse(context, problem);
+    })
+    .meta({ anyOf: [{ type: 'string' }, { const: false }] }),
+  read: (written) => (typeof written === 'string' ? written : undefined),
+};
 
 /** Returns whether a configuration has a key. */
 export const isFilled = (config: ConsulConfig | undefined): config is ConsulConfig =>

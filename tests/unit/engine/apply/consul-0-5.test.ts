@@ -12,8 +12,8 @@ import type { HostConnection, HttpRequest, HttpResponse } from '../../../../src/
 import { readVoters } from '../../../../src/main/probes/raft.js';
 import { changeCount, planApply } from '../../../../src/shared/plan/index.js';
 import { english, type Text } from '../../../../src/shared/text/index.js';
-import { newTopology } from '../../../../src/shared/topology/index.js';
 import type { Host, Topology } from '../../../../src/shared/topology/types.js';
+import { newTopology } from '../../../support/plain-topology.js';
 import { type EarlyAgent, type EarlyMember, earlyAnswer, earlyInfo } from '../../consul-client/early.js';
 import { appliedFacts, bareFacts } from '../../plan/fixture.js';
 

@@ -4,8 +4,9 @@ import { describe, expect, it } from 'vitest';
 import { changeCount, type PlanSecrets, planApply } from '../../../../src/shared/plan/index.js';
 import type { Plan } from '../../../../src/shared/plan/types.js';
 import { english } from '../../../../src/shared/text/index.js';
-import { NOT_SECURED, newTopology } from '../../../../src/shared/topology/index.js';
+import { NOT_SECURED } from '../../../../src/shared/topology/index.js';
 import type { Secure, Topology } from '../../../../src/shared/topology/types.js';
+import { newTopology } from '../../../support/plain-topology.js';
 import { VERSIONS } from '../../consul-client/stand-in.js';
 import { inOrder, StandInCluster, secretsKnown } from '../../support/stand-in-cluster.js';
 

@@ -3,8 +3,9 @@ import { describe, expect, it } from 'vitest';
 import type { ReachableFacts } from '../../../../src/shared/plan/facts.js';
 import { changeCount, planApply } from '../../../../src/shared/plan/index.js';
 import type { Plan, Step, StepKind } from '../../../../src/shared/plan/types.js';
-import { NOT_SECURED, newTopology } from '../../../../src/shared/topology/index.js';
+import { NOT_SECURED } from '../../../../src/shared/topology/index.js';
 import type { Secure, Topology } from '../../../../src/shared/topology/types.js';
+import { newTopology } from '../../../support/plain-topology.js';
 import { before } from '../../plan/secured.js';
 import { inOrder, StandInCluster, secretsKnown } from '../../support/stand-in-cluster.js';
 

@@ -9,8 +9,9 @@ import type { HostConnection, HostConnector, HttpRequest } from '../../../../src
 import { memoryStore } from '../../../../src/main/store/secrets/memory.js';
 import { agentToken, GOSSIP_KEY, READ_TOKEN, secretDirectory } from '../../../../src/shared/desired/index.js';
 import { english } from '../../../../src/shared/text/index.js';
-import { FULLY_SECURED, newTopology } from '../../../../src/shared/topology/index.js';
+import { FULLY_SECURED } from '../../../../src/shared/topology/index.js';
 import type { Host, Topology } from '../../../../src/shared/topology/types.js';
+import { newTopology } from '../../../support/plain-topology.js';
 import { temporaryFolder } from '../../../support/temporary.js';
 import { bareFacts } from '../../plan/fixture.js';
 import { makeSecretsFor, planChange } from '../../support/definitions.js';

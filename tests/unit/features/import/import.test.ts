@@ -11,8 +11,9 @@ import type { HostState, ReachableFacts } from '../../../../src/shared/plan/fact
 import { blockingIssues, changeCount, planApply } from '../../../../src/shared/plan/index.js';
 import { changesHost } from '../../../../src/shared/plan/step-kinds.js';
 import { english } from '../../../../src/shared/text/index.js';
-import { newTopology, readTopology, serialiseTopology } from '../../../../src/shared/topology/index.js';
+import { readTopology, serialiseTopology } from '../../../../src/shared/topology/index.js';
 import type { Topology } from '../../../../src/shared/topology/types.js';
+import { newTopology } from '../../../support/plain-topology.js';
 import { bareFacts } from '../../plan/fixture.js';
 import {
   IMAGE,

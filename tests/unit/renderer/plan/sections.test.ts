@@ -4,7 +4,7 @@ import { groupsOf, planApply } from '../../../../src/shared/plan/index.js';
 import { sectionsOf } from '../../../../src/shared/plan/sections.js';
 import type { Plan, StepKind } from '../../../../src/shared/plan/types.js';
 import { english } from '../../../../src/shared/text/index.js';
-import { newTopology } from '../../../../src/shared/topology/index.js';
+import { newTopology } from '../../../support/plain-topology.js';
 import { bareFacts, threeServers } from '../../plan/fixture.js';
 import { applied, stepsOfKind } from '../../plan/secured.js';
 

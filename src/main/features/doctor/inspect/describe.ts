@@ -2,7 +2,7 @@
 import { groupBy } from '../../../../shared/group-by.js';
 import type { AgentSettings } from '../../../../shared/live/inspection.js';
 import { visibleIn } from '../../../../shared/reading.js';
-import { newTopology } from '../../../../shared/topology/index.js';
+import { foundTopology } from '../../../../shared/topology/index.js';
 import type { Host, Node, Topology } from '../../../../shared/topology/types.js';
 import { endpoint, isLoopback, sameAddress } from '../../../../shared/values/index.js';
 import { withoutTokens } from '../../../consul/authorised.js';
@@ -168,7 +168,7 @@ export async function describeMachines(
   const name = datacenters.map((one) => one.name).join(', ') || 'Consul';
   return {
     topology: {
-      ...newTopology({ name, hosts: [], api: 'exposed', firewall: 'leave' }),
+      ...foundTopology({ name, hosts: [], api: 'exposed', firewall: 'leave' }),
       hosts: entries.map(({ entry }) => entry),
       datacenters,
     },

@@ -1,7 +1,6 @@
 /** Request handlers for the practice range: local hosts for trying things out. */
 
 import { fileURLToPath } from 'node:url';
-import { NEW_DEFAULTS } from '../../../../shared/topology/defaults.js';
 import type { Caller } from '../../../engine/index.js';
 import type { Dialogs } from '../../../ipc/dialogs.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
@@ -47,7 +46,7 @@ export function rangeHandlers(tasks: Tasks, dialogs: Pick<Dialogs, 'openConsul'>
       return {
         up,
         hosts: range?.hosts.length ?? 0,
-        text: up ? rangeTopology('default', { defaults: NEW_DEFAULTS }) : null,
+        text: up ? rangeTopology() : null,
         consul: range?.images[0] ?? null,
       };
     },
@@ -58,7 +57,7 @@ export function rangeHandlers(tasks: Tasks, dialogs: Pick<Dialogs, 'openConsul'>
     'range:up': ({ task, hosts, consul, consulImages }) =>
       tasks.run(task, async (signal) => {
         await rangeUp({ signal, onProgress: tasks.note(task), hosts, consul, consulImages });
-        return { text: rangeTopology('default', { defaults: NEW_DEFAULTS }) };
+        return { text: rangeTopology() };
       }),
     'range:down': ({ task }) =>
       tasks.run(task, async () => ({

@@ -1,8 +1,9 @@
 import { type ReactNode, useState } from 'react';
 import { msg, plural, type Text } from '../../../../shared/text/index.js';
-import { withDefaults } from '../../../../shared/topology/defaults.js';
-import { SETTINGS, writtenAt } from '../../../../shared/topology/index.js';
+import { effectiveAt } from '../../../../shared/topology/defaults.js';
+import { SETTINGS } from '../../../../shared/topology/index.js';
 import { type Fields, fields } from '../../../../shared/topology/lenient.js';
+import { secureOf } from '../../../../shared/topology/secure-parts.js';
 import { allowsSnapshots } from '../../../../shared/topology/settings.js';
 import { UNCHANGED } from '../../../../shared/topology/settings-groups.js';
 import { versionNamed, withoutDigest } from '../../../../shared/values/index.js';
@@ -53,13 +54,13 @@ function sectionsOf(document: Fields): Record<SectionName, SectionContent> {
     const { label, summary = label } = SETTINGS[key].chosen(document[key]);
     return summary;
   };
-  const enabled = (key: string, parts: Readonly<Record<string, Text>>): Text[] => {
-    const on = Object.entries(parts).filter(([part]) => writtenAt(document, [key, part]) === true);
+  const enabled = (values: unknown, parts: Readonly<Record<string, Text>>): Text[] => {
+    const on = Object.entries(parts).filter(([part]) => fields(values)[part] === true);
     return on.length === 0 ? [msg`Off`] : on.map(([, label]) => label);
   };
   const customized = SECTIONS.config.some((key) => key !== 'logLimit' && isChanged(document, [key]));
-  const logs = isChanged(document, ['logLimit']) ? msg`Log size limit` : msg`Default`;
-  const daily = allowsSnapshots(document) ? Number(asText(withDefaults(document)['dailySnapshots'])) : 0;
+  const logs = effectiveAt(document, ['logLimit']) === false ? msg`No log size limit` : msg`Log size limit`;
+  const daily = allowsSnapshots(document) ? Number(asText(effectiveAt(document, ['dailySnapshots']))) : 0;
   const snapshots = plural(daily, msg`1 daily snapshot`, msg`${daily} daily snapshots`);
   return {
     image: {
@@ -74,11 +75,15 @@ function sectionsOf(document: Fields): Record<SectionName, SectionContent> {
     start: { summary: [chosen('bootstrap')] },
     network: { summary: [chosen('api'), chosen('firewall')] },
     security: {
-      summary: enabled('secure', { gossip: 'gossip', tls: 'TLS', acl: msg`ACLs` }),
+      summary: enabled(secureOf(document), { gossip: 'gossip', tls: 'TLS', acl: msg`ACLs` }),
       before: <SecureFields style={SETTINGS.bootstrap.chosen(document['bootstrap']).word} />,
     },
     dns: {
-      summary: enabled('dns', { containers: msg`containers`, resolver: msg`resolver`, hosts: msg`hosts` }),
+      summary: enabled(document['dns'], {
+        containers: msg`containers`,
+        resolver: msg`resolver`,
+        hosts: msg`hosts`,
+      }),
     },
     containers: {
       summary: [registrationSummary(document['registerContainers'])],

@@ -5,6 +5,7 @@ import { type Message, msg } from '../../../../shared/text/index.js';
 import { defaultAt } from '../../../../shared/topology/defaults.js';
 import { type DocumentValue, setField, writtenAt } from '../../../../shared/topology/index.js';
 import type { RegisterContainers } from '../../../../shared/topology/register-containers.js';
+import { secureOf } from '../../../../shared/topology/secure-parts.js';
 import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { rename, write } from './edit.js';
@@ -24,9 +25,9 @@ export function registrationSummary(written: unknown): Message {
 export function RegistrarFields() {
   const say = useSay();
   const written = useWritten([KEY]);
-  const acl = useWritten(['secure', 'acl']) === true;
   const on = isOn(written);
   const document = useDocument((state) => state.shown.value);
+  const { acl } = secureOf(document);
   // `true` is the form without options.
   const setOption = (option: keyof RegisterContainers, value: DocumentValue | undefined): void => {
     const others =

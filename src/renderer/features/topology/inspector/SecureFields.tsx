@@ -2,15 +2,24 @@ import { Button, Collapse } from '@mantine/core';
 import { ChevronDown, ChevronRight, FileKey, KeyRound, LifeBuoy, RefreshCw } from 'lucide-react';
 import { useState } from 'react';
 import { msg } from '../../../../shared/text/index.js';
-import { SECURE_PARTS, type SecurePart } from '../../../../shared/topology/index.js';
+import { edit } from '../../../../shared/topology/document.js';
+import { setSecure } from '../../../../shared/topology/secure-edits.js';
+import {
+  FULLY_SECURED,
+  NOT_SECURED,
+  SECURE_PARTS,
+  type Secure,
+  type SecurePart,
+  secureOf,
+} from '../../../../shared/topology/secure-parts.js';
 import { showPlan } from '../../../commands/commands.js';
 import { importCa, restoreKit, saveKit } from '../../../commands/keys.js';
 import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useRun } from '../../../stores/run.js';
 import { ActionButton } from '../../../ui/buttons.js';
-import { write } from './edit.js';
-import { SwitchField, useWritten } from './inputs.js';
+import { change } from './edit.js';
+import { SwitchField } from './inputs.js';
 import styles from './inspector.module.css';
 import { useSearching } from './Section.js';
 import { SettingField } from './SettingField.js';
@@ -45,12 +54,14 @@ const PART_HELP = {
   },
 };
 
+const turn = (parts: Partial<Secure>): void =>
+  change((text) => edit(text, (document) => setSecure(document, parts)));
+
 /** Configures the cluster's security: one switch for everything, one for each part, and actions for the keys. */
 export function SecureFields({ style }: { readonly style: 'robust' | 'classic' }) {
   const say = useSay();
-  const written = useWritten(PATH);
-  const on = (part: SecurePart): boolean =>
-    typeof written === 'object' && written !== null && (written as Record<string, unknown>)[part] === true;
+  const secure = secureOf(useDocument((state) => state.shown.value));
+  const on = (part: SecurePart): boolean => secure[part];
   const count = SECURE_PARTS.filter(on).length;
   const all = count === SECURE_PARTS.length;
   const [open, setOpen] = useState(false);
@@ -71,9 +82,7 @@ export function SecureFields({ style }: { readonly style: 'robust' | 'classic' }
             ? say(msg`Not available in the classic style, which has no configuration file for secrets.`)
             : undefined
         }
-        onSwitch={(checked) =>
-          write(PATH, checked ? Object.fromEntries(SECURE_PARTS.map((part) => [part, true])) : undefined)
-        }
+        onSwitch={(checked) => turn(checked ? FULLY_SECURED : NOT_SECURED)}
       />
       <div className={styles.secureParts}>
         <Button
@@ -98,7 +107,7 @@ export function SecureFields({ style }: { readonly style: 'robust' | 'classic' }
                 checked={on(part)}
                 disabled={!on(part) && classic}
                 help={PART_HELP[part][on(part) ? 'on' : 'off']}
-                onSwitch={(checked) => write([...PATH, part], checked ? true : undefined)}
+                onSwitch={(checked) => turn({ [part]: checked })}
               />
             ))}
           </div>

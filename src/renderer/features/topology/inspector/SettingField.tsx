@@ -1,6 +1,6 @@
 /** Inspector fields for the settings that shared/topology/settings.ts declares. */
 
-import { Autocomplete } from '@mantine/core';
+import { Autocomplete, TextInput } from '@mantine/core';
 import { type Message, msg } from '../../../../shared/text/index.js';
 import { defaultAt } from '../../../../shared/topology/defaults.js';
 import { type DocumentPath, writtenAt } from '../../../../shared/topology/index.js';
@@ -19,6 +19,7 @@ import {
   TextField,
   useWritten,
 } from './inputs.js';
+import styles from './inspector.module.css';
 import { Field, type FieldProps } from './Panel.js';
 import { SECTIONS, type SectionName, settingAt } from './settings.js';
 
@@ -37,6 +38,33 @@ function SuggestingField({
   return (
     <Field {...field}>
       {(input) => <Autocomplete {...input} {...draft} data={suggestions} filter={({ options }) => options} />}
+    </Field>
+  );
+}
+
+/** Shows the limit that applies, so that an empty field always means that there is none. */
+function LogLimitField({
+  fallback,
+  placeholder,
+  ...field
+}: FieldProps & { readonly fallback: unknown; readonly placeholder: string }) {
+  const limit = useWritten(field.path) ?? fallback;
+  const draft = useDraft(limit === false ? '' : asText(limit), (typed) => {
+    const next = typed === '' ? false : typed;
+    write(field.path, next === fallback ? undefined : next);
+  });
+  return (
+    <Field {...field}>
+      {(input) => (
+        <TextInput
+          {...input}
+          {...draft}
+          onChange={(event) => draft.onChange(event.currentTarget.value)}
+          className={styles.mono}
+          placeholder={placeholder}
+          autoComplete="off"
+        />
+      )}
     </Field>
   );
 }
@@ -114,6 +142,8 @@ export function SettingField({ path, notes = [] }: SettingFieldProps) {
     case 'text': {
       if (field.suggestions !== undefined)
         return <SuggestingField {...common} suggestions={field.suggestions} />;
+      if (path[0] === 'logLimit')
+        return <LogLimitField {...common} fallback={fallback} placeholder={placeholder} />;
       const commit = (text: string): void =>
         write(
           path,

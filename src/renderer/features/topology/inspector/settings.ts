@@ -2,6 +2,7 @@
 import { equal } from '../../../../shared/topology/compare.js';
 import { defaultAt } from '../../../../shared/topology/defaults.js';
 import { type DocumentPath, SETTINGS, writtenAt } from '../../../../shared/topology/index.js';
+import { isSecureByDefault } from '../../../../shared/topology/secure-parts.js';
 import type { SectionName, Setting, Settings } from '../../../../shared/topology/setting-kinds.js';
 import { fieldKey } from './fields.js';
 
@@ -31,7 +32,7 @@ export function isChanged(document: unknown, path: DocumentPath): boolean {
   // A registry's password belongs to its user.
   if (top?.section === undefined || top.required || fieldKey(path) === 'pull.password') return false;
   const written = writtenAt(document, path);
-  const given = defaultAt(document, path);
+  const given = path[0] === 'secure' ? isSecureByDefault(document) : defaultAt(document, path);
   if (given !== undefined) return written !== undefined && !equal(written, given);
   const { field, default: fallback = field?.control === 'number' ? 0 : undefined } = settingAt(path) ?? {};
   return written !== undefined && written !== fallback && (written !== false || field?.control === 'yes-no');

@@ -3,7 +3,6 @@
 import { RaftyardError } from '../../../errors.js';
 import { msg } from '../../../text/message.js';
 import { type Application, application as shape, writeApplication } from '../../../topology/applications.js';
-import { defaultAt } from '../../../topology/defaults.js';
 import { type DocumentValue, edit, type TopologyDocument } from '../../../topology/document.js';
 import { fields, list } from '../../../topology/lenient.js';
 
@@ -25,7 +24,7 @@ export const addApplication = (text: string, application: Application): string =
 /** Sets `hostVariables`, unless it is on by default, or the document has that key or applications whose env files it would change. */
 export const withHostVariables = (text: string): string =>
   edit(text, (document) => {
-    if (defaultAt({ defaults: document.get(['defaults']) }, ['hostVariables']) === true) return;
+    if (document.defaultAt(['hostVariables']) === true) return;
     if (document.get(['hostVariables']) === undefined && list(document.get([KEY])).length === 0)
       document.set(['hostVariables'], true);
   });

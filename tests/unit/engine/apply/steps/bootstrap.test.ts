@@ -17,7 +17,8 @@ import {
   MANAGEMENT_TOKEN_NEXT,
 } from '../../../../../src/shared/desired/index.js';
 import { RaftyardError } from '../../../../../src/shared/errors.js';
-import { NOT_SECURED, newTopology } from '../../../../../src/shared/topology/index.js';
+import { NOT_SECURED } from '../../../../../src/shared/topology/index.js';
+import { newTopology } from '../../../../support/plain-topology.js';
 
 const topology = newTopology({
   name: 'shop',

@@ -6,7 +6,8 @@ import { ClusterSecrets } from '../../../../../src/main/engine/secrets/index.js'
 import type { HostConnection, HttpRequest } from '../../../../../src/main/host/types.js';
 import { memoryStore } from '../../../../../src/main/store/secrets/memory.js';
 import { GOSSIP_KEY, GOSSIP_KEY_NEXT } from '../../../../../src/shared/desired/index.js';
-import { NOT_SECURED, newTopology } from '../../../../../src/shared/topology/index.js';
+import { NOT_SECURED } from '../../../../../src/shared/topology/index.js';
+import { newTopology } from '../../../../support/plain-topology.js';
 import { answer, jsonOf, VERSIONS } from '../../../consul-client/stand-in.js';
 
 interface Pool {

@@ -1,0 +1,1 @@
+export function inFormatOne(text: string, defaults?: number): string;
