@@ -12,6 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { inFormatOne } from '../../scripts/lib/format-one.mjs';
 import { runOnHosts } from '../../scripts/lib/host-run.mjs';
 import { heading, main, root, Stop } from '../../scripts/lib/run.mjs';
 import { setUp, systemPackages } from '../../scripts/lib/setup.mjs';
@@ -190,7 +191,9 @@ async function randomFaults() {
   heading('Set-up');
   await setUp();
   await systemPackages({ ssh: 'openssh-client' }, 'The run of faults');
-  const { rangeUp, rangeDown, rangeTopology } = await import(join(root, 'dist', 'main', 'range', 'index.js'));
+  const practice = await import(join(root, 'dist', 'main', 'range', 'index.js'));
+  const { rangeUp, rangeDown } = practice;
+  const rangeTopology = (name, options) => inFormatOne(practice.rangeTopology(name, options));
   const range = await rangeUp({ name: RANGE, hosts: 2, consul });
   const folder = mkdtempSync(join(tmpdir(), 'raftyard-faults-'));
   // No persistent connections: a reboot would break them.

@@ -193,6 +193,7 @@ export type IssueCode =
   | 'secrets-needed'
   | 'secrets-reused'
   | 'secure-adopted'
+  | 'secure-unstated'
   | 'secure-version'
   | 'server-needed'
   | 'services-adopted'

@@ -2,8 +2,8 @@ import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import type { ContainerFacts, Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
-import { newTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { newTopology } from '../../support/plain-topology.js';
 
 export function threeServers(change: Partial<Topology> = {}): Topology {
   const hosts = [1, 2, 3].map((n) => ({ name: `docker0${n}`, address: `192.0.2.${n}` }));
