@@ -30,6 +30,7 @@ function valuesOf(key) {
   if (key.const !== undefined) return code(key.const);
   if (key.enum !== undefined) return key.enum.map(code).join(', ');
   if (key.anyOf !== undefined) return key.anyOf.map(valuesOf).join(' or ');
+  if (key.type === 'integer' && key.maximum === Number.MAX_SAFE_INTEGER) return TYPES.integer;
   if (key.type === 'integer') return `${key.minimum}–${key.maximum}`;
   return [key.type]
     .flat()
@@ -71,7 +72,8 @@ function rowsOf({ properties, required = [] }, lists, described, prefix = '') {
 
 function groupByDescription(properties) {
   const groups = new Map();
-  for (const [name, { description }] of Object.entries(properties)) {
+  for (const [name, { description, deprecated }] of Object.entries(properties)) {
+    if (deprecated) continue;
     if (description === undefined) throw new Error(`the key ${name} has no description`);
     groups.set(description, [...(groups.get(description) ?? []), name]);
   }
@@ -100,6 +102,16 @@ function withTables(page, schema, connection) {
   return filled;
 }
 
+/** Gives the keys the defaults of a new document. The keys of format 1 stay in the schema, so that editors accept older files. */
+function describeNewFormat({ properties = {} }, defaults, parent = []) {
+  for (const [name, key] of Object.entries(properties)) {
+    const path = [...parent, name];
+    key.default = defaults.defaultAt({ raftyard: 2 }, path) ?? key.default;
+    if (defaults.isRetired(path.join('.'))) key.deprecated = true;
+    describeNewFormat(key, defaults, path);
+  }
+}
+
 /** Omits `onChange`, which is no keyword of JSON Schema. */
 const withoutEffects = (key, value) => (key === 'onChange' ? undefined : value);
 
@@ -108,11 +120,12 @@ const withoutEffects = (key, value) => (key === 'onChange' ? undefined : value);
  *
  * @throws Error if a key has no description, or the page has no table for a list of mappings
  */
-export function referenceOf(schema, addressSchema) {
+export function referenceOf(schema, addressSchema, defaults) {
   // Draft 7 has the widest support in editors. Values of Consul's own configuration are unrestricted.
   const options = { target: 'draft-7', io: 'input', unrepresentable: 'any' };
   const { $schema, ...json } = z.toJSONSchema(z.union([schema, addressSchema]), options);
   const [withHosts, byAddress] = json.anyOf;
+  describeNewFormat(withHosts, defaults);
   return {
     [PAGE]: withTables(
       readFileSync(new URL(`../../../${PAGE}`, import.meta.url), 'utf8'),
@@ -126,5 +139,9 @@ export function referenceOf(schema, addressSchema) {
 /** Returns the generated files by path. Reads the compiled sources in dist. */
 export async function generate() {
   const { addressDocumentSchema, documentSchema } = await import('../../../dist/shared/topology/schema.js');
-  return referenceOf(documentSchema, addressDocumentSchema);
+  return referenceOf(
+    documentSchema,
+    addressDocumentSchema,
+    await import('../../../dist/shared/topology/defaults.js'),
+  );
 }

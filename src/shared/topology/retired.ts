@@ -26,7 +26,7 @@ export const ignoredSwitch = custom({
 
 /** What the user has to know before removing a key whose value format 2 does not stand for. */
 const CONSEQUENCES: Readonly<Partial<Record<keyof typeof RETIRED, Message>>> = {
-  defaults: msg`format 2 has no key defaults, and other values than set 1: remove it, and write each value that you want to keep, such as dailySnapshots: 0`,
+  defaults: msg`format 2 has no key defaults, and its own defaults differ from set 1: remove it, and write each value that you want to keep, such as dailySnapshots: 0`,
   hostVariables: msg`format 2 has no key hostVariables: remove it, and the next apply adds HOST_ADDRESS and HOST_NAME to the env files`,
 };
 

@@ -95,9 +95,9 @@ const issuesOf = ({ issues }: Plan): string[] =>
 describe('in a document', () => {
   const read = (value: string) => readTopology(`${serialiseTopology(open)}privatePorts: ${value}\n`);
 
-  it('are Consul’s in a new one, with a comment', () => {
+  it('are Consul’s in a new one', () => {
     const text = fromTemplate('three', { name: 'shop', addresses: RULES.admitted });
-    expect(text).toMatch(/^privatePorts: \[consul\] # Only the cluster/m);
+    expect(readTopology(text).topology?.privatePorts).toEqual(['consul']);
   });
 
   it('are written as they were read', () => {

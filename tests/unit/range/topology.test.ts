@@ -54,13 +54,14 @@ describe('rangeTopology', () => {
     const text = rangeTopology('t');
     expect(rangeTopology('t')).toBe(text);
     const document = parse(text) as Record<string, unknown>;
-    expect(document).toMatchObject({
-      raftyard: 1,
+    const { datacenters: _datacenters, hosts: _hosts, ...settings } = document;
+    expect(settings).toEqual({
+      raftyard: 2,
       id: state(1).clusterId,
+      name: 'practice-t',
       image: 'hashicorp/consul:1.8.7',
-      bootstrap: 'robust',
-      api: 'loopback',
-      firewall: 'open',
+      secure: false,
+      disableUpdateCheck: true,
     });
     expect(document['datacenters']).toEqual([
       {
@@ -69,7 +70,7 @@ describe('rangeTopology', () => {
           name: `node${n}`,
           host: `docker0${n}`,
           role: 'server',
-          bootstrap: n === 1,
+          ...(n === 1 && { bootstrap: true }),
           container: `consul0${n}`,
         })),
       },

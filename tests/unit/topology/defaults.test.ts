@@ -1,3 +1,4 @@
+/** The two sets of defaults of format 1. */
 import { describe, expect, it } from 'vitest';
 import { discardChange } from '../../../src/renderer/lib/discard-change.js';
 import { savesDaily } from '../../../src/shared/desired/index.js';
@@ -15,13 +16,15 @@ import { pendingChanges } from '../../../src/shared/topology/pending-changes.js'
 const topologyOf = (text: string) => readTopology(text).topology ?? expect.unreachable(text);
 const older = (text: string): string => setField(text, ['defaults'], undefined);
 
-const PLAIN = fromTemplate('one', { name: 'shop', addresses: ['192.0.2.1'] });
+const PLAIN = serialiseTopology({
+  ...topologyOf(fromTemplate('one', { name: 'shop', addresses: ['192.0.2.1'] })),
+  version: 1,
+});
 const NEW = withDiscovery(PLAIN);
 const OLD = older(NEW);
 
 /** Each key with its value in sets 1 and 2. */
 const KEYS = [
-  ['dns.restartDocker', true, false],
   ['dns.localUpstream', false, true],
   ['dns.shortNames', true, false],
   ['dns.search', ['service.consul'], []],
@@ -95,10 +98,10 @@ it('turns no section on', () => {
 });
 
 it.each([
-  ['3', 'knows defaults up to 2; update Raftyard'],
+  ['3', 'must be one of: 1, 2'],
   ['0', 'must be one of: 1, 2'],
   ['2.5', 'must be one of: 1, 2'],
-  ['new', 'must be a number'],
+  ['new', 'must be one of: 1, 2'],
 ])('refuses defaults: %s', (value, message) => {
   const errors = readTopology(`${OLD}defaults: ${value}\n`).findings.filter(
     ({ severity }) => severity === 'error',
@@ -112,9 +115,9 @@ it('shows new defaults as changes of the affected settings, each of which can be
   const applied = topologyOf(OLD);
   const changes = pendingChanges(applied, topologyOf(NEW));
   expect(changes).toMatchObject(
-    ['longCertificates', 'dns', 'dailySnapshots', 'snapshotToken', 'registerContainers', 'checkSecrets'].map(
-      (key) => ({ target: { key } }),
-    ),
+    ['longCertificates', 'dns', 'dailySnapshots', 'snapshotToken', 'registerContainers'].map((key) => ({
+      target: { key },
+    })),
   );
   const text = changes.reduce((edited, change) => discardChange(edited, applied, change), NEW);
   expect(pendingChanges(applied, topologyOf(text))).toEqual([]);
@@ -125,12 +128,16 @@ describe('service discovery in a document without the key', () => {
 
   it('behaves as in a new one, and changes nothing else', () => {
     const { dns, registerContainers } = topologyOf(NEW);
-    expect(after('')).toEqual({ ...topologyOf(older(PLAIN)), dns, registerContainers });
+    expect(after('')).toEqual({
+      ...topologyOf(older(PLAIN)),
+      dns: { ...dns, restartDocker: undefined },
+      registerContainers,
+    });
   });
 
   it('takes no name or registration away', () => {
     const { dns, registerContainers } = after('registerContainers: true\ndns: { containers: true }\n');
-    expect(dns).toMatchObject({ search: ['service.consul'], shortNames: false, restartDocker: false });
+    expect(dns).toMatchObject({ search: ['service.consul'], shortNames: false });
     expect(registerContainers).toEqual({});
     expect(after('dns: { containers: true, resolver: true }\n').dns).toEqual(topologyOf(OLD).dns);
   });

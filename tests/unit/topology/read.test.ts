@@ -78,7 +78,7 @@ describe('keys', () => {
 
 describe('the version', () => {
   it('gives a single finding if it is newer than supported', () => {
-    const result = readTopology('raftyard: 2\nnonsense: true\nhosts: 5\n');
+    const result = readTopology('raftyard: 3\nnonsense: true\nhosts: 5\n');
     expect(result.findings.map((f) => f.code)).toEqual(['future-version']);
     expect(result.findings[0]).toMatchObject({ line: 1, column: 11 });
     expect(result.topology).toBeUndefined();

@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { referenceOf } from '../../../scripts/lib/reference/document.mjs';
+import * as defaults from '../../../src/shared/topology/defaults.js';
 import {
   fromTemplate,
   readTopology,
@@ -18,7 +19,7 @@ import { GOOD } from './documents.js';
 const read = (path: string): string => readFileSync(path, 'utf8');
 
 describe('the generated reference', () => {
-  it.each(Object.entries(referenceOf(documentSchema, addressDocumentSchema)))(
+  it.each(Object.entries(referenceOf(documentSchema, addressDocumentSchema, defaults)))(
     '%s is current (npm run reference)',
     (path, text) => {
       expect(read(path)).toBe(text);
@@ -26,11 +27,11 @@ describe('the generated reference', () => {
   );
 
   it('requires a description for every key, and a table for every list of mappings', () => {
-    expect(() => referenceOf(documentSchema.extend({ extra: z.string() }), addressDocumentSchema)).toThrow(
-      'extra has no description',
-    );
+    expect(() =>
+      referenceOf(documentSchema.extend({ extra: z.string() }), addressDocumentSchema, defaults),
+    ).toThrow('extra has no description');
     const extra = z.array(z.object({})).describe('Extra entries.');
-    expect(() => referenceOf(documentSchema.extend({ extra }), addressDocumentSchema)).toThrow(
+    expect(() => referenceOf(documentSchema.extend({ extra }), addressDocumentSchema, defaults)).toThrow(
       'no table for: extra',
     );
   });
@@ -72,6 +73,9 @@ describe('the JSON Schema', () => {
     [['registerContainers'], true],
     [['registerContainers'], false],
     [['registerContainers'], { services: ['web'] }],
+    [['secure'], false],
+    [['logLimit'], false],
+    [['defaults'], 2],
     [['clientsAtOnce'], 3],
     [['clientsAtOnce'], '20%'],
     [['config'], { limits: { http_max_conns_per_client: 500 } }],
@@ -90,7 +94,7 @@ describe('the JSON Schema', () => {
   });
 
   it.each([
-    [['raftyard'], 2],
+    [['raftyard'], 3],
     [['id'], 'my-cluster'],
     [['image'], undefined],
     [['name'], ''],
@@ -100,7 +104,8 @@ describe('the JSON Schema', () => {
     [['dailySnapshots'], 367],
     [['agentOptions'], '-log-level=debug'],
     [['autopilot', 'maxTrailingLogs'], 99],
-    [['secure'], true],
+    [['secure'], 'yes'],
+    [['logLimit'], true],
     [['registerContainers'], 'web'],
     [['registerContainers'], { service: ['web'] }],
     [['datacenters'], []],

@@ -33,7 +33,7 @@ it('ignores blank lines and surrounding spaces', () => {
 it('sets hostVariables with the first application, and never changes the env files of others', () => {
   const after = (text: string, index: number) =>
     /^hostVariables: (.*)/m.exec(propose(text, { ...shop, name: 'new' }, { ...FIRST, index }).text)?.[1];
-  const older = TEXT.replace(/^defaults: .*\n/m, '');
+  const older = TEXT.replace('raftyard: 2', 'raftyard: 1\nsecure: { acl: true }');
   expect(after(TEXT, 0)).toBeUndefined();
   expect(after(older, 0)).toBe('true');
   expect(after(`${older}hostVariables: false\n`, 0)).toBe('false');

@@ -18,8 +18,12 @@ it('ignores edits that change nothing on a host', () => {
 });
 
 it.each([
-  ['firewall: open', 'firewall: open\nhostVariables: false', []],
-  ['firewall: open', 'firewall: open\nraftMultiplier: 2', ['changed: Raft multiplier']],
+  [
+    'raftyard: 2',
+    'raftyard: 1\ndefaults: 2\nsecure: true\nprivatePorts: [consul]\nlogLimit: 100MB\nhostVariables: false',
+    [],
+  ],
+  ['raftyard: 2', 'raftyard: 2\nraftMultiplier: 2', ['changed: Raft multiplier']],
   ['consul:2.1.0', 'consul:1.21.4', ['changed: Image']],
   ['192.0.2.12', '192.0.2.22', ['changed: Server node2 on docker02']],
   ['name: node3', 'name: node4', ['added: Server node4 on docker03', 'removed: Server node3 on docker03']],

@@ -14,6 +14,7 @@ import { indexOf, search } from '../../../../src/renderer/features/palette/searc
 import { useDocument } from '../../../../src/renderer/stores/document.js';
 import { useUi } from '../../../../src/renderer/stores/ui.js';
 import { english, loadLanguage } from '../../../../src/shared/text/index.js';
+import { isRetired } from '../../../../src/shared/topology/defaults.js';
 import { SETTINGS } from '../../../../src/shared/topology/index.js';
 
 let index: ReturnType<typeof indexOf>;
@@ -57,7 +58,9 @@ it.each([
 
 it('finds every setting by its key in the document', () => {
   // These have no field: the page of applications, a diagnosis and the YAML view edit them.
-  const keys = Object.keys(SETTINGS).filter((key) => !['applications', 'mute', 'defaults'].includes(key));
+  const keys = Object.keys(SETTINGS).filter(
+    (key) => !['applications', 'mute'].includes(key) && !isRetired(key),
+  );
   expect(keys.filter((key) => !search(index, key).some(({ detail }) => detail === key))).toEqual([]);
 });
 
