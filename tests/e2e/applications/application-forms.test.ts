@@ -2,7 +2,6 @@
 import { readFileSync } from 'node:fs';
 import { expect } from 'vitest';
 import { parse } from 'yaml';
-import { FULLY_SECURED, setField } from '../../../src/shared/topology/index.js';
 import type { RunningApp } from '../app.js';
 import { findings } from '../axe.js';
 import { appOn, type DocumentFile } from '../fixture.js';
@@ -11,9 +10,7 @@ const example = readFileSync(
   new URL('../../../assets/examples/three-servers.raftyard', import.meta.url),
   'utf8',
 );
-const it = appOn(() => ({
-  text: setField(setField(example, ['secure'], { ...FULLY_SECURED }), ['api'], 'loopback'),
-}));
+const it = appOn(() => ({ text: example }));
 
 const written = async (app: RunningApp, file: DocumentFile) => parse(await app.saved(file.path));
 
@@ -41,19 +38,33 @@ it('shows the document’s defaults, and writes only what differs from them', as
     await control.press('Space');
   };
   await flip('Also read environment variables', false);
-  await flip('Host address in env files', true);
   await inspector.open('dns');
   await flip('Resolver in front of the agent', false);
   await flip('Ask the host’s local DNS service', true);
   await flip('Answer single names as services', false);
   await flip('Answer single names as services', true);
-  const { dns, registerContainers, hostVariables } = await written(app, file);
-  expect([dns, registerContainers, hostVariables]).toEqual([
-    { resolver: true, localUpstream: false },
-    { variables: true },
-    false,
-  ]);
-  await flip('Host address in env files', false);
+  const { dns, registerContainers } = await written(app, file);
+  expect([dns, registerContainers]).toEqual([{ resolver: true, localUpstream: false }, { variables: true }]);
+});
+
+it('writes the off value of a default, and states security that is turned on', async ({
+  app,
+  file,
+  page,
+  inspector,
+}) => {
+  await inspector.open('security');
+  const secure = page.getByRole('switch', { name: 'Secure', exact: true });
+  expect(await secure.isChecked()).toBe(true);
+  await secure.press('Space');
+  await inspector.open('config');
+  const limit = page.getByLabel('Log size limit');
+  expect(await limit.inputValue()).toBe('100MB');
+  await limit.fill('');
+  expect(await written(app, file)).toMatchObject({ secure: false, logLimit: false });
+  await inspector.open('security');
+  await secure.press('Space');
+  expect((await written(app, file)).secure).toBe(true);
 });
 
 it('reports a refused or unreadable configuration at its field', async ({ app, file, page, inspector }) => {

@@ -151,7 +151,7 @@ describe('unsaved changes', () => {
       const drafts = join(home, 'app', 'drafts');
       await expect
         .poll(() => (existsSync(drafts) ? readDrafts(drafts) : ''), { timeout: 15_000 })
-        .toMatch(/raftyard: 1/);
+        .toMatch(/raftyard: 2/);
       await first.kill();
       app = await RunningApp.launch({ home });
       const welcome = new WelcomePage(app);

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { preparePracticeHosts, rangeDown, rangeUp } from '../../../src/main/range/index.js';
 import { imageFamily } from '../../../src/shared/consul/index.js';
-import { FULLY_SECURED, isSecured, readTopology, setField } from '../../../src/shared/topology/index.js';
+import { isSecured, readTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { rangeTopology } from '../../support/plain-range.js';
 import { withFirewalld } from '../../support/shortcuts.js';
@@ -121,11 +121,4 @@ more.describe('the example', () => {
     (name) => deployCluster(readFileSync(join(FOLDER, `${name}.raftyard`), 'utf8')),
     300_000,
   );
-});
-
-more.describe('the example of services and names', () => {
-  it('deploys secured, with healthy services that resolve by name', () => {
-    const text = readFileSync(join(FOLDER, 'services-and-names.raftyard'), 'utf8');
-    return deployCluster(setField(text, ['secure'], { ...FULLY_SECURED }));
-  }, 300_000);
 });

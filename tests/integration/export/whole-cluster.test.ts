@@ -204,7 +204,7 @@ more.it(
 it('lets Raftyard into a cluster that was started with its own gossip key', async () => {
   await (more.MORE ? operator.init(2, '--servers', '1') : operator.init(1));
   // The documents of earlier releases have no private ports.
-  operator.set(['privatePorts'], undefined);
+  operator.set(['privatePorts'], []);
   await operator.export('scripts');
   const certificates = join(operator.folder, 'certificates');
   await operator.must('secrets', 'certificates', operator.file, '--out', certificates);
