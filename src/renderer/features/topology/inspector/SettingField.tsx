@@ -3,6 +3,7 @@
 import { Autocomplete, TextInput } from '@mantine/core';
 import { type Message, msg } from '../../../../shared/text/index.js';
 import { defaultAt } from '../../../../shared/topology/defaults.js';
+import { formatOf } from '../../../../shared/topology/format.js';
 import { type DocumentPath, writtenAt } from '../../../../shared/topology/index.js';
 import { effectText } from '../../../../shared/topology/setting-effects.js';
 import { helpText } from '../../../../shared/topology/setting-kinds.js';
@@ -124,7 +125,8 @@ export function SettingField({ path, notes = [] }: SettingFieldProps) {
           {...common}
           value={asText(written) || asText(fallback)}
           data={Object.entries(field.choices).map(([value, { label }]) => ({ value, label: say(label) }))}
-          onChoose={(value) => write(path, value)}
+          // Format 1 spells out its choices.
+          onChoose={(value) => write(path, value === fallback && formatOf(document) === 2 ? undefined : value)}
         />
       );
     case 'yes-no':
