@@ -2,16 +2,14 @@
 
 import { functionsText, programText } from '../shell/program.js';
 import { SYSTEMD_LIST } from '../shell/systemd.js';
-import { defaultAt } from '../topology/defaults.js';
 import type { Topology } from '../topology/types.js';
 import RESTART from './engine-restart.sh?raw';
 import LAUNCH from './engine-restart-launch.sh?raw';
 import ORDER_AWK from './engine-restart-order.awk?raw';
 import { CLUSTER_LABEL } from './labels.js';
 
-/** Returns whether a document forbids restarting Docker on a busy host. Without DNS settings, as in their removal, the default holds. */
-export const sparesBusyHosts = (topology: Topology): boolean =>
-  (topology.dns ? topology.dns.restartDocker : defaultAt(topology, ['dns', 'restartDocker'])) === false;
+/** Returns whether Docker must keep running on a busy host. Only a written `dns.restartDocker` allows a restart. */
+export const sparesBusyHosts = ({ dns }: Topology): boolean => dns?.restartDocker !== true;
 
 /** Exists, and is locked, while a restart runs. It stays if containers remain stopped and nobody has been told yet. */
 export const RESTART_HOME = '/var/lib/raftyard-docker-restart';
