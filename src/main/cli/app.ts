@@ -255,9 +255,8 @@ export class App {
     });
   }
 
-  async #consentToUnverified(doubt: Text, optional: boolean): Promise<Consent> {
+  async #consentToUnverified(doubt: Text): Promise<Consent> {
     if (this.options.allowUnverifiedAgents === true) return 'given';
-    if (optional && (this.options.yes === true || !this.io.interactive)) return 'nobody';
     if (!this.io.interactive) {
       this.note(msg`${doubt}. It gets no token; if you trust it, use --allow-unverified-agents`);
       return 'nobody';
@@ -311,8 +310,7 @@ export class App {
       ...(asks ? { hostKeys: (keys: readonly HostKeyQuestion[]) => this.#trustKeys(keys) } : {}),
       consent: async (question) => {
         if (question.address !== undefined) return await this.#consentTo(question.address);
-        if (question.unverified !== undefined)
-          return await this.#consentToUnverified(question.unverified, question.optional === true);
+        if (question.unverified !== undefined) return await this.#consentToUnverified(question.unverified);
         const { acceptNewHostKeys, allowSecretReferences } = this.options;
         const released = question.hosts.some(({ secrets }) => secrets.length > 0);
         // Neither option grants permission to use this computer's ssh.
@@ -335,7 +333,6 @@ export class App {
       ...(isUserPresent && {
         heldLogin: ({ host, banner }, ended) => this.#showHeldLogin(host, banner, ended),
       }),
-      warn: (text) => this.note(text),
       secret: async (question) => {
         if (!this.io.interactive) return null;
         return await this.askSecret(msg`${question.host}: ${question.prompt}:`);

@@ -97,7 +97,6 @@ class Connector implements HostConnector {
       prompts: options.prompts,
       files: this.#files,
       document: options.document,
-      confirmUnverified: options.confirmUnverified === true,
       registry: options.registry,
       client: options.sshClient ?? 'builtin',
       hosts: () => options.hosts.map((host) => this.#configuration.route(host).host),

@@ -62,8 +62,6 @@ export interface Doubt {
   /** What an answer is stored for, on this host. */
   readonly subject: string;
   readonly reason: Text;
-  /** The recipient is known not to be the agent, so every document needs consent. */
-  readonly isOtherProgram?: boolean;
 }
 
 export interface HttpRequest {
@@ -241,8 +239,6 @@ export interface ConsentQuestion {
   readonly address?: AddressConsent;
   /** Names a host, and why the program that would get its token cannot be verified; `hosts` is then empty. */
   readonly unverified?: Text;
-  /** If nobody can answer, the token is sent with a warning. */
-  readonly optional?: boolean;
 }
 
 /** `nobody`: the session is not interactive. Keys from the document are then trusted for this run, and no secret is released. */
@@ -261,8 +257,6 @@ export interface ConnectorPrompts {
    * no user is present, so the login times out.
    */
   heldLogin?(login: { readonly host: string; readonly banner: string }, ended: AbortSignal): Promise<void>;
-  /** Shows a warning that needs no answer. */
-  warn?(text: Text): void;
   /** null: no secret given. Values are kept in memory for the session only. */
   secret(question: SecretQuestion): Promise<string | null>;
   /** Returns the token that the user last gave for an address, without asking: it may have been replaced. */
@@ -279,8 +273,6 @@ export interface ConnectorOptions {
   readonly connection?: Connection;
   /** The document that the hosts belong to. */
   readonly document?: { readonly id: string; readonly name: string };
-  /** The document's setting of this name. */
-  readonly confirmUnverified?: boolean;
   /** Account that pulls the document's image; included in the consent question for its hosts. */
   readonly registry?: RegistryAccount;
   /** Raftyard's own trust store; default `<RAFTYARD_HOME>/known_hosts`. Consents for documents are stored next to it. */

@@ -164,10 +164,10 @@ export class Questions implements ConnectorPrompts {
         onAsked?.();
         return false;
       },
-      consent: async ({ optional }) => {
+      consent: async () => {
         onAsked?.();
         // The window asks when the cluster is opened.
-        return optional === true ? 'refused' : 'nobody';
+        return 'nobody';
       },
       secret: async (question) => {
         onAsked?.();

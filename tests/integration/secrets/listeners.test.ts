@@ -47,11 +47,10 @@ async function cli(...args: string[]) {
   return { code, output: stdout + stderr };
 }
 
-/** A document from before `confirmUnverified`, whose `httpApi` is another user's proxy. */
+/** The document's `httpApi` is another user's proxy. */
 async function checkProxy(imported: string): Promise<void> {
   const file = imported.replace('imported.raftyard', 'proxied.raftyard');
-  const older = setField(readFileSync(imported, 'utf8'), ['confirmUnverified'], false);
-  writeFileSync(file, setField(older, ['hosts', 0, 'httpApi'], '127.0.0.1:9501'));
+  writeFileSync(file, setField(readFileSync(imported, 'utf8'), ['hosts', 0, 'httpApi'], '127.0.0.1:9501'));
   await startRecorder(9501);
   const refused = await cli('status', file);
   expect(refused.output).toMatch(/may be a proxy.*--allow-unverified-agents/s);
@@ -87,7 +86,7 @@ more.it('sends tokens only to the agent, imported or managed', { timeout: 600_00
   ) {
     const text = readFileSync(document, 'utf8');
     writeFileSync(document, text.replace('user: root', 'user: viewer'));
-    expect(await run(0, 'status')).not.toContain('without verifying');
+    expect(await run(0, 'status')).not.toContain('--allow-unverified-agents');
     writeFileSync(document, text);
     await machine.run(stop ?? '');
     await startRecorder(8500);
@@ -106,7 +105,6 @@ more.it('sends tokens only to the agent, imported or managed', { timeout: 600_00
     expect(ran.code, ran.output).toBe(code);
     return ran.output;
   };
-  expect(readFileSync(file, 'utf8')).toContain('confirmUnverified: true');
   await checkProxy(file);
   await checkStatus(file, onImported, ['systemctl stop consul', 'systemctl start consul']);
 

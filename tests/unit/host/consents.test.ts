@@ -293,10 +293,10 @@ describe('a password that is typed', () => {
 });
 
 describe('a token for an agent that cannot be verified', () => {
-  const doubt = { subject: 'uid 1000', reason: 'it belongs to bob' };
+  const doubt: Doubt = { subject: 'uid 1000', reason: 'it belongs to bob' };
 
-  async function allows(box: Host, answer: Consent, more: Partial<ConnectorOptions>, about: Doubt = doubt) {
-    const seen = { questions: 0, warnings: 0 };
+  async function allows(box: Host, answer: Consent, more: Partial<ConnectorOptions>) {
+    const seen = { questions: 0 };
     const connector = createConnector({
       hosts: [box],
       knownHosts: [],
@@ -308,44 +308,26 @@ describe('a token for an agent that cannot be verified', () => {
           seen.questions += 1;
           return answer;
         },
-        warn: () => {
-          seen.warnings += 1;
-        },
       },
       ...more,
     });
     opened.push(connector);
     const { connection } = await connector.connect(box);
-    const [allowed] = await Promise.all([1, 2].map(async () => await connection.allowsUnverified?.(about)));
+    const [allowed] = await Promise.all([1, 2].map(async () => await connection.allowsUnverified?.(doubt)));
     return { allowed, ...seen };
   }
 
-  it('needs consent once without a document, and only a warning with one', async () => {
+  it.each([
+    ['without a document', {}],
+    ['with a document', { document: DOCUMENT }],
+  ])('needs consent once %s, also if nobody can answer', async (_title, document) => {
     const box = host(await peer(), { hostKeys: [], password: 'prompt' });
-    const none = { trustStore: newStore() };
-    const document = { ...none, document: DOCUMENT };
-    expect(await allows(box, 'nobody', none)).toEqual({ allowed: false, questions: 1, warnings: 0 });
-    expect(await allows(box, 'refused', document)).toEqual({ allowed: true, questions: 0, warnings: 1 });
-    expect(await allows(box, 'given', none)).toEqual({ allowed: true, questions: 1, warnings: 0 });
-    for (const later of [none, document])
-      expect(await allows(box, 'refused', later)).toEqual({ allowed: true, questions: 0, warnings: 0 });
-  });
-
-  it('is asked about once by a new document, which only warns if nobody can answer', async () => {
-    const box = host(await peer(), { hostKeys: [], password: 'prompt' });
-    const fresh = { trustStore: newStore(), document: DOCUMENT, confirmUnverified: true };
-    expect(await allows(box, 'nobody', fresh)).toEqual({ allowed: true, questions: 1, warnings: 1 });
-    expect(await allows(box, 'refused', fresh)).toEqual({ allowed: false, questions: 1, warnings: 0 });
-    expect(await allows(box, 'given', fresh)).toEqual({ allowed: true, questions: 1, warnings: 0 });
-    expect(await allows(box, 'refused', fresh)).toEqual({ allowed: true, questions: 0, warnings: 0 });
-  });
-
-  it('needs consent with every document if the recipient is another program', async () => {
-    const box = host(await peer(), { hostKeys: [], password: 'prompt' });
-    const older = { trustStore: newStore(), document: DOCUMENT };
-    const proxy = { ...doubt, isOtherProgram: true };
-    expect(await allows(box, 'nobody', older, proxy)).toEqual({ allowed: false, questions: 1, warnings: 0 });
-    expect(await allows(box, 'given', older, proxy)).toMatchObject({ allowed: true });
-    expect(await allows(box, 'nobody', older, proxy)).toEqual({ allowed: true, questions: 0, warnings: 0 });
+    const store = { trustStore: newStore() };
+    const options = { ...store, ...document };
+    expect(await allows(box, 'nobody', options)).toEqual({ allowed: false, questions: 1 });
+    expect(await allows(box, 'refused', options)).toEqual({ allowed: false, questions: 1 });
+    expect(await allows(box, 'given', options)).toEqual({ allowed: true, questions: 1 });
+    for (const later of [store, { ...store, document: DOCUMENT }])
+      expect(await allows(box, 'refused', later)).toEqual({ allowed: true, questions: 0 });
   });
 });

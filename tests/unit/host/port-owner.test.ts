@@ -60,7 +60,7 @@ function outcome({
     },
   } as unknown as HostConnection;
   return ownerOfPort(connection, { address, port: 8500 }, uid).then(
-    ({ doubt }) => (doubt === undefined ? 'agent' : doubt.isOtherProgram ? 'proxy' : 'unknown'),
+    ({ doubt }) => (doubt === undefined ? 'agent' : doubt.subject.includes(' uid ') ? 'proxy' : 'unknown'),
     (error: unknown) => (error instanceof RaftyardError && error.retryable ? 'refused' : error),
   );
 }

@@ -42,18 +42,18 @@ export function accountOf({
 
 /** Hosts of a connector: those of a document, or some named directly by the user. */
 export type HostsOf =
-  | Pick<Topology, 'id' | 'name' | 'hosts' | 'image' | 'pull' | 'connection' | 'confirmUnverified'>
+  | Pick<Topology, 'id' | 'name' | 'hosts' | 'image' | 'pull' | 'connection'>
   | { readonly id?: never; readonly hosts: readonly Host[] };
 
 /** Returns a document's connector options, so that the connector asks once for everything the document may access. */
 export function connectorFor(
   of: HostsOf,
-): Pick<ConnectorOptions, 'hosts' | 'document' | 'registry' | 'connection' | 'confirmUnverified'> {
+): Pick<ConnectorOptions, 'hosts' | 'document' | 'registry' | 'connection'> {
   if (of.id === undefined) return { hosts: of.hosts };
-  const { id, name, hosts, connection, confirmUnverified } = of;
+  const { id, name, hosts, connection } = of;
   if (connection !== undefined) return { hosts, document: { id, name }, connection };
   const registry = accountOf(of);
-  return { hosts, document: { id, name }, ...defined({ registry, confirmUnverified }) };
+  return { hosts, document: { id, name }, ...defined({ registry }) };
 }
 
 /** Returns the registry of a document's image. */

@@ -24,8 +24,6 @@ export interface ConsentOptions {
   readonly prompts: ConnectorPrompts;
   readonly files: KeyFiles;
   readonly document: { readonly id: string; readonly name: string } | undefined;
-  /** The document asks about a recipient that cannot be verified, instead of warning. */
-  readonly confirmUnverified: boolean;
   /** The document's hosts, with their effective addresses. */
   readonly hosts: () => readonly Host[];
   /** Account that their engines pull with, if the document names one. */
@@ -163,22 +161,14 @@ export class Consents implements KeyConsents {
     );
   }
 
-  /**
-   * Returns whether tokens may go to a program that cannot be verified. Consent is given before a document exists, so it is bound to none.
-   * A document keeps working without it, with a warning, unless the user refuses or the program is known not to be the agent.
-   */
-  toUnverified(host: Host, { subject, reason, isOtherProgram = false }: Doubt): Promise<boolean> {
-    const { prompts, document, confirmUnverified } = this.#options;
-    const optional = document !== undefined && !isOtherProgram;
+  /** Returns whether tokens may go to a program that cannot be verified. Consent is given before a document exists, so it is bound to none. */
+  toUnverified(host: Host, { subject, reason }: Doubt): Promise<boolean> {
     const line = JSON.stringify(['', `unverified:${subject}`, '', targetOf(host, this.provenKey(host))]);
     const decide = async (): Promise<boolean> => {
       if (this.#given(line)) return true;
-      const question = { hosts: [], unverified: msg`${host.name}: ${reason}`, optional };
-      const asks = !optional || confirmUnverified;
-      const consent = (asks ? await prompts.consent?.(question) : undefined) ?? 'nobody';
-      if (consent === 'given') await addLines(this.#file, [line]);
-      if (consent !== 'nobody' || !optional) return consent === 'given';
-      prompts.warn?.(msg`${host.name}: the ACL token is sent without verifying its recipient: ${reason}`);
+      const question = { hosts: [], unverified: msg`${host.name}: ${reason}` };
+      if ((await this.#options.prompts.consent?.(question)) !== 'given') return false;
+      await addLines(this.#file, [line]);
       return true;
     };
     const outcome = this.#doubts.get(line) ?? decide();

@@ -148,7 +148,7 @@ export async function ownerOfPort(
   const user = sockets[0]?.uid;
   if (host.httpApi !== undefined && isOnlyOf(user) && (isHidden || agents.length > 0)) {
     const reason = msg`httpApi names ${where}, which belongs to another user than the agent (ID ${String(user)}) and may be a proxy`;
-    return { inode, doubt: { subject: `${where} uid ${user}`, reason, isOtherProgram: true } };
+    return { inode, doubt: { subject: `${where} uid ${user}`, reason } };
   }
   throw foreign(connection, place);
 }
