@@ -25,6 +25,7 @@ export type IssueCode =
   | 'adopted-beyond'
   | 'adopted-data'
   | 'adopted-stays'
+  | 'agent-public'
   | 'agent-unreadable'
   | 'api-exposed'
   | 'api-exposed-ports'
@@ -34,6 +35,7 @@ export type IssueCode =
   | 'at-next-re-creation'
   | 'autopilot-unknown'
   | CaIssueCode
+  | 'choice-omitted'
   | 'cluster-missing'
   | 'cluster-remains'
   | 'config-adopted'
