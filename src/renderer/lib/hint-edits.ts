@@ -19,6 +19,7 @@ const field = (key: string): HintEdit => ({ label: msg`Edit ${key}`, set: key })
 const inText = (key: string): HintEdit => ({ ...field(key), inText: true });
 const turnOn = (key: string): HintEdit => values(msg`Turn on ${key}`, { [key]: true });
 const turnOff = (key: string): HintEdit => values(msg`Turn off ${key}`, { [key]: false });
+const keep = (key: string, value: DocumentValue): HintEdit => values(msg`Keep ${key} on`, { [key]: value });
 const onAgain = (key: string): HintEdit => values(msg`Turn it on again`, { [key]: true });
 const RESTART_DOCKER = msg`Restart Docker instead…`;
 
@@ -44,7 +45,11 @@ export const HINT_EDITS: Readonly<Record<EditName, HintEdit>> = {
   'dns-no-search': values(msg`Use full names only`, { 'dns.search': [] }),
   'dns-resolver-on': turnOn('dns.resolver'),
   'dns-restart': values(RESTART_DOCKER, { 'dns.restartDocker': true }),
+  'dns-search-off': values(msg`Turn off ${'dns.search'}`, { 'dns.search': [] }),
+  'dns-search-on': keep('dns.search', ['service.consul']),
   'dns-short-names': field('dns.shortNames'),
+  'dns-short-names-off': turnOff('dns.shortNames'),
+  'dns-short-names-on': keep('dns.shortNames', true),
   'dns-upstream': field('dns.upstream'),
   firewall: field('firewall'),
   'gossip-off': turnOff('secure.gossip'),
@@ -57,6 +62,8 @@ export const HINT_EDITS: Readonly<Record<EditName, HintEdit>> = {
   registrar: field('registerContainers'),
   'registrar-image': values(msg`Use the default image`, { 'registerContainers.image': undefined }),
   'registrar-services': field('registerContainers.services'),
+  'registrar-variables-off': turnOff('registerContainers.variables'),
+  'registrar-variables-on': keep('registerContainers.variables', true),
   'rejoin-age': field('serverRejoinAgeMax'),
   'script-checks': inText('scriptChecks'),
   secure: field('secure'),
