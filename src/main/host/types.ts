@@ -152,7 +152,7 @@ export interface HostConnection {
   token?(why?: Text): Promise<string | null>;
   /** By address: returns the ACL token that the connection adds itself. Wrappers do not pass it on. */
   loginToken?(): Promise<string | null>;
-  /** Returns whether tokens may be sent despite a doubt. Without a document, the user is asked once; with one, only warned. Absent: no. */
+  /** Returns whether tokens may be sent despite a doubt. The user is asked once. Absent: no. */
   allowsUnverified?(doubt: Doubt): Promise<boolean>;
   /** Resolves when the connection is lost or closed. */
   readonly closed: Promise<void>;

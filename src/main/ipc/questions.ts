@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Answer, Question } from '../../shared/ipc/index.js';
 import type { NewClusterQuestion } from '../../shared/live/identity.js';
-import type { Message, Text } from '../../shared/text/index.js';
+import type { Message } from '../../shared/text/index.js';
 import type { SecretOptions } from '../engine/types.js';
 import type { ConnectorPrompts, Consent, ConsentQuestion, SecretQuestion } from '../host/types.js';
 import { readPassphrase } from '../store/secrets/passphrase-file.js';
@@ -91,10 +91,6 @@ export class Questions implements ConnectorPrompts {
     ended: AbortSignal,
   ): Promise<void> {
     await this.#ask({ kind: 'held-login', ...login }, ended);
-  }
-
-  warn(text: Text): void {
-    this.#outbox.send('connection:warning', { text });
   }
 
   async secret(question: SecretQuestion): Promise<string | null> {

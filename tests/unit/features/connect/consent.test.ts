@@ -208,14 +208,15 @@ it.each([
 
 it.each([
   [{}, false, 'nobody'],
-  [{ yes: true }, true, 'nobody'],
+  [{ yes: true }, false, 'nobody'],
+  [{ yes: true }, true, 'refused'],
   [{}, true, 'refused'],
   [{ allowUnverifiedAgents: true }, false, 'given'],
 ])('answers for an unverified agent with %j (terminal: %s): %s', async (options, tty, consent) => {
   const io = fakeIo({ tty, answers: ['n'] });
   const { prompts } = new App(io, fakeServices(), options, 'en');
-  expect(await prompts.consent?.({ hosts: [], unverified: 'unknown', optional: true })).toBe(consent);
-  expect(io.errors.join('')).not.toContain('gets no token');
+  expect(await prompts.consent?.({ hosts: [], unverified: 'unknown' })).toBe(consent);
+  expect(io.errors.join('').includes('gets no token')).toBe(consent === 'nobody');
 });
 
 it('uses the proxy of the environment only if the document says so', async () => {
