@@ -293,7 +293,6 @@ function desiredNode(context: Context, datacenter: Datacenter, node: Node): Desi
   ];
   const agent = context.agents.get(node.name);
   const secret = agent === undefined ? undefined : secretFileOf(topology, agent);
-  const checked = topology.checkSecrets === true ? secret : undefined;
   const placement = { topology, node, host, family, found: context.found };
   const common = {
     clusterId: topology.id,
@@ -304,7 +303,7 @@ function desiredNode(context: Context, datacenter: Datacenter, node: Node): Desi
     ...defined({ version: family.version }),
     container: {
       ...desiredContainer(context, datacenter, node, volume?.name, files),
-      ...defined({ checkedFile: checked?.path }),
+      ...defined({ checkedFile: secret?.path }),
     },
     ...defined({ volume, secret, services }),
   };
@@ -315,7 +314,7 @@ function desiredNode(context: Context, datacenter: Datacenter, node: Node): Desi
     mode: 0o755,
     // Composed on first use: it takes longer than the rest, and host checks need only its path.
     get content() {
-      text ??= startScript({ ...common, ...defined({ checked }), workdir: topology.workdir, files: all });
+      text ??= startScript({ ...common, workdir: topology.workdir, files: all });
       return text;
     },
   };

@@ -22,3 +22,6 @@ export const resolverPath = (id: string): string =>
 export function statePath(workdir: string): string {
   return `${workdir}/.raftyard/state.json`;
 }
+
+/** The public file that keeps an older container from starting without its secret file. */
+export const secretGuardPath = (workdir: string): string => `${workdir}/config/raftyard-secret-guard.json`;

@@ -14,7 +14,7 @@ import { askOthers, awaitOthers } from './script-gate.js';
 import { ownVolume, prepareRuntime, RUN_ONCE } from './script-runtime.js';
 import { flushSecrets, writeSecrets } from './script-secrets.js';
 import { DOCKER_SOCKET } from './services.js';
-import type { DesiredContainer, DesiredFile, DesiredNode, SecretFile } from './types.js';
+import type { DesiredContainer, DesiredFile, DesiredNode } from './types.js';
 
 type ScriptInput = Pick<
   DesiredNode,
@@ -22,8 +22,6 @@ type ScriptInput = Pick<
 > & {
   /** Configuration files that the container mounts. */
   readonly files: readonly DesiredFile[];
-  /** In an export, and with `checkSecrets`: the secret file, which the script flushes and the container checks at every start. */
-  readonly checked?: SecretFile;
   /** In an export: commands that end the script if the server would ignore its Raft log. */
   readonly logCheck?: readonly string[];
 };
@@ -54,7 +52,7 @@ const askLogDriver = ({ logOptions }: DesiredContainer): string[] =>
       ];
 
 /** Returns `docker run` with exactly the container's options, laid out as in the tutorial. */
-function runCommand({ container, checked }: ScriptInput): string {
+function runCommand({ container, secret }: ScriptInput): string {
   const lines = [
     'docker run -d',
     `--restart ${container.restart}`,
@@ -72,7 +70,7 @@ function runCommand({ container, checked }: ScriptInput): string {
       : [`\${limit_log:+${logArguments(container.logOptions).map(quote).join(' ')}}`]),
     ...runtimeArguments(container).map(commandLine),
     ...(container.runtime?.openFiles === undefined ? [] : [`\${open_files:+--ulimit "nofile=$open_files"}`]),
-    ...(checked === undefined ? [] : [`\${entrypoint:+--entrypoint "$entrypoint"}`]),
+    ...(secret === undefined ? [] : [`\${entrypoint:+--entrypoint "$entrypoint"}`]),
     `--name ${quote(container.name)} ${quote(container.image)}`,
     ...(container.command.length === 0 ? [] : [container.command.map(quote).join(' ')]),
   ];
@@ -205,16 +203,16 @@ const PUT = [
 ];
 
 /** Returns shell code that writes the entrypoint, and sets `entrypoint` to its path if a container of the image can run it. */
-function prepareEntrypoint({ container: { image }, checked }: ScriptInput): string[] {
-  if (checked === undefined) return [];
-  const directory = parent(checked.path);
+function prepareEntrypoint({ container: { image }, secret }: ScriptInput): string[] {
+  if (secret === undefined) return [];
+  const directory = parent(secret.path);
   // With SELinux, relabeling the directory would deny the running agent access to it.
   const mount = `--security-opt label=disable -v ${quote(`${directory}:${directory}:ro`)}`;
   return [
     '',
     '# The container checks the secret file too, whenever Docker starts it.',
-    ...writeEntrypoint(checked, image),
-    `entrypoint=${quote(entrypointPath(checked, image))}`,
+    ...writeEntrypoint(secret, image),
+    `entrypoint=${quote(entrypointPath(secret, image))}`,
     `if ! ${RUN_ONCE} ${mount} --entrypoint "$entrypoint" ${quote(image)} ${CHECK_ONLY}; then`,
     '  say "Warning: the image cannot run $entrypoint, so the secret file is not checked when Docker restarts the agent." >&2',
     '  entrypoint=',
@@ -290,7 +288,7 @@ export function startScript(input: ScriptInput): string {
     ...(input.files.length === 0 && input.secret === undefined ? [] : ['', ...PUT]),
     ...writeFiles(input),
     ...writeSecrets(input),
-    ...(input.checked === undefined ? [] : [flushSecrets(input.checked)]),
+    ...(input.secret === undefined ? [] : [flushSecrets(input.secret)]),
     ...createVolume(input),
     '',
     ...replaceAndRun(input),
@@ -300,7 +298,7 @@ export function startScript(input: ScriptInput): string {
 }
 
 /**
- * Returns the start script of an export; undefined if that is the one that apply writes. Apply flushes the secrets and checks the Raft log
+ * Returns the start script of an export; undefined if that is the one that apply writes. Apply checks the Raft log
  * itself, and the text of its script is part of the plans that releases saved.
  * @param logCheck empty for the script of an earlier release
  */
@@ -309,7 +307,7 @@ export function exportedScript(
   logCheck = refuseIgnoredWal(desired),
 ): string | undefined {
   const { clusterId, clusterName, node, role, image, container, volume, secret, workdir, files } = desired;
-  if (secret === undefined && logCheck.length === 0) return undefined;
+  if (logCheck.length === 0) return undefined;
   const input = { clusterId, clusterName, node, role, image, container, workdir, logCheck };
-  return startScript({ ...input, ...defined({ volume, secret, checked: secret }), files: files.slice(1) });
+  return startScript({ ...input, ...defined({ volume, secret }), files: files.slice(1) });
 }

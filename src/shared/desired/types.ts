@@ -113,7 +113,7 @@ export interface DesiredContainer {
   readonly logOptions?: Readonly<Record<string, string>>;
   /** The host's `runtime`, whose variables and mounts are also in `env` and `mounts`. */
   readonly runtime?: HostRuntime;
-  /** Path of the secret file that an entrypoint checks at every start; absent without `checkSecrets`. A plan does not compare it. */
+  /** Path of the secret file that an entrypoint checks at every start; absent if the cluster has no secrets. A plan does not compare it. */
   readonly checkedFile?: string;
   readonly networkMode: 'host';
   /** With `userns-remap`, Docker allows host networking only for containers in the host's user namespace. */

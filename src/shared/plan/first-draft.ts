@@ -14,6 +14,7 @@ import { hasNoData, lostDatacenters } from './lost-data/facts.js';
 import type { PlanOptions } from './options.js';
 import { withCaProgress } from './security/ca-progress.js';
 import { mustKeepGossipKeys } from './security/kept-gossip-keys.js';
+import { withSecretGuard } from './security/secret-guard.js';
 import { rollOutOf } from './security/stages.js';
 
 /**
@@ -38,7 +39,7 @@ export function draftOf(topology: Topology, observed: Facts, options: PlanOption
     facts,
     observed,
     options,
-    nodes,
+    nodes: nodes.map((node) => withSecretGuard(node, facts, rollOut)),
     rollOut,
     ...(ca && { ca }),
     membership: membershipOf(topology, nodes, facts),

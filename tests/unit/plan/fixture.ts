@@ -1,3 +1,4 @@
+import { entrypointPath } from '../../../src/shared/desired/entrypoint.js';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import type { ContainerFacts, Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
@@ -105,6 +106,7 @@ export function appliedFacts(topology: Topology, before: Record<string, Reachabl
       networkMode: 'host',
       restart: 'always',
       mounts: node.container.mounts,
+      ...(node.secret && { secretCheck: entrypointPath(node.secret, node.container.image) }),
     };
     const first = topology.hosts[0];
     result[node.host] = {

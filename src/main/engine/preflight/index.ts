@@ -6,7 +6,7 @@ import { combined, hooks } from '../../../shared/capabilities/contract/index.js'
 import { cleanField } from '../../../shared/clean.js';
 import { reloadDuePath, settingsPath } from '../../../shared/desired/agent-config/settings.js';
 import { entrypointPaths } from '../../../shared/desired/entrypoint.js';
-import { desiredNodes, resolverPath } from '../../../shared/desired/index.js';
+import { desiredNodes, resolverPath, secretGuardPath } from '../../../shared/desired/index.js';
 import { CLUSTER_LABEL } from '../../../shared/desired/labels.js';
 import type { DesiredNode } from '../../../shared/desired/types.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
@@ -173,6 +173,7 @@ async function hostFacts(
       ]),
     ),
     ...entrypointPaths(topology.workdir),
+    secretGuardPath(topology.workdir),
     uploadPath(topology.workdir),
     revisionPath(topology.workdir),
     ...failedCheckPaths(topology.workdir),
