@@ -26,6 +26,7 @@ import { containerNeed } from '../cluster/steps.js';
 import type { ContainerFacts, Facts, ReachableFacts } from '../facts.js';
 import type { PlanOptions } from '../options.js';
 import { addReload, certificateNeed } from '../security/certificates.js';
+import { needsSecretToStart } from '../security/secret-guard.js';
 import { addSecretFiles, secretNeeds, startedWithoutToken } from '../security/secrets.js';
 import { inForceBefore, type RollOut, reachedOf } from '../security/stages.js';
 import type { PlanIssue } from '../types.js';
@@ -216,7 +217,7 @@ function containerOf(
   { rollOut, secrets }: NodeOptions,
 ): ContainerFacts | undefined {
   const existing = existingContainer(node, facts);
-  if (existing?.secretCheck === undefined) return existing;
+  if (existing === undefined || !needsSecretToStart(node, facts, existing)) return existing;
   // Docker does not report the loop in the moment of each start, and the plan must be the same then.
   const isEmpty = [undefined, sha256Hex('')].includes(digestAt(facts, node.secret?.path ?? ''));
   if (!existing.restarting && !(isEmpty && facts.agent === undefined)) return existing;
