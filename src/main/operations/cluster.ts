@@ -93,7 +93,8 @@ export class ClusterOperations extends ClusterSession {
     secrets: KeptSecrets,
     signal = new AbortController().signal,
   ): Promise<PlannedRun> {
-    const { definition } = await define(topology, { kind: 'apply', options: { snapshot: false } });
+    const options = { snapshot: false, acceptsOmissions: true } as const;
+    const { definition } = await define(topology, { kind: 'apply', options });
     const { planWithoutEffects } = await planner();
     return await this.#connected(topology, definition, secrets, signal, (site) =>
       planWithoutEffects(this.caller, definition, site),

@@ -1,6 +1,6 @@
 import { RaftyardError } from '../../../shared/errors.js';
 import { msg } from '../../../shared/text/index.js';
-import { readTopology, serialiseTopology } from '../../../shared/topology/index.js';
+import { readTopology, serialiseTopology, setField } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 
 const texts = new WeakMap<Topology, string>();
@@ -11,8 +11,15 @@ export function withText(topology: Topology, text: string): Topology {
   return topology;
 }
 
-/** Returns the text that a topology was read from; a new text for one that was derived, as in an upgrade. */
+/** Returns the text that a topology was read from; undefined if it was derived. */
+export const writtenText = (topology: Topology): string | undefined => texts.get(topology);
+
+/** Returns the text that a topology was read from; a new text for one that was derived. */
 export const documentOf = (topology: Topology): string => texts.get(topology) ?? serialiseTopology(topology);
+
+/** Returns a topology with the image of an upgrade, and with the text that its document will have. */
+export const withImage = (topology: Topology, image: string): Topology =>
+  withText({ ...topology, image }, setField(documentOf(topology), ['image'], image));
 
 /** A request's document is parsed for its availability, and again by its handler. */
 let last: Topology | undefined;

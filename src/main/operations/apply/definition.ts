@@ -16,6 +16,7 @@ import {
   remainingApply,
   requireAcls,
   withApplicationCheck,
+  withOmittedChoices,
 } from './document.js';
 import { spareLocalSnapshots } from './spare.js';
 import { hasTakenEffect, rotationWork } from './token-rotation.js';
@@ -52,11 +53,8 @@ export function define(topology: Topology, { options }: ApplyRequest): PlanDefin
     checks: (facts) => checkHosts(topology, facts, options),
     plan: (inputs) => {
       planned = rotation && hasTakenEffect(rotation, inputs) ? undefined : rotation;
-      return withApplicationCheck(
-        topology,
-        inputs,
-        planApplied(topology, inputs, { ...options, rotation: planned }),
-      );
+      const plan = planApplied(topology, inputs, { ...options, rotation: planned });
+      return withApplicationCheck(topology, inputs, withOmittedChoices(topology, inputs, options, plan));
     },
     work: () => ({
       scope: limit?.toSorted().join(),

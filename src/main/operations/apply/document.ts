@@ -3,7 +3,8 @@
 import { RaftyardError } from '../../../shared/errors.js';
 import type { Rotation } from '../../../shared/plan/capability-data/applications.js';
 import { withBaselineSteps } from '../../../shared/plan/continuity/baseline-steps.js';
-import { type PlanOptions, type PlanSecrets, planApply } from '../../../shared/plan/index.js';
+import { type PlanOptions, type PlanSecrets, planApply, withIssue } from '../../../shared/plan/index.js';
+import { omittedChoices } from '../../../shared/plan/omitted-choices.js';
 import { keepsGossipKeys } from '../../../shared/plan/security/kept-gossip-keys.js';
 import { aclSeen } from '../../../shared/plan/security/seen.js';
 import type { Plan } from '../../../shared/plan/types.js';
@@ -13,9 +14,14 @@ import type { PlanDefinition, PlanInputs } from '../../engine/runner/plan-defini
 import { snapshotAccessWith } from '../../engine/runner/planner.js';
 import type { ClusterSecrets } from '../../engine/secrets/index.js';
 import { recognizeGossipKey } from '../../engine/secrets/on-hosts.js';
+import { writtenText } from '../../engine/state/topology-of.js';
 import { besideReplacement, HELD_FOR_TOKENS, replacementOf } from '../rotate/replacement.js';
 
-export type DocumentOptions = Omit<PlanOptions, 'secrets'> & { readonly rotation?: Rotation | undefined };
+export type DocumentOptions = Omit<PlanOptions, 'secrets'> & {
+  readonly rotation?: Rotation | undefined;
+  /** The plan is a repair or a comparison, which does not wait until the document states its risky defaults. */
+  readonly acceptsOmissions?: true;
+};
 
 /** Without a store, all secrets are still to be created. */
 export const NO_SECRETS_YET: PlanSecrets = { rotate: false, digest: () => undefined };
@@ -59,6 +65,19 @@ export const planApplied = (topology: Topology, inputs: PlanInputs, options: Doc
         : secrets && (replacementOf(secrets, []) ?? besideReplacement(secrets)),
     options,
   );
+
+/** Blocks an apply until the document states its risky defaults, unless it is needed to get out of trouble. */
+export function withOmittedChoices(
+  topology: Topology,
+  { open = [] }: PlanInputs,
+  { acceptsOmissions, rotation, withoutLeader }: DocumentOptions,
+  plan: Plan,
+): Plan {
+  const text = writtenText(topology);
+  const isUrgent = open.length > 0 || rotation !== undefined || withoutLeader !== undefined;
+  if (text === undefined || acceptsOmissions || isUrgent) return plan;
+  return omittedChoices(topology, text).reduceRight(withIssue, plan);
+}
 
 /** Adds the steps that compare the applications before and after the change. */
 export const withApplicationCheck = (topology: Topology, { facts }: PlanInputs, plan: Plan): Plan =>

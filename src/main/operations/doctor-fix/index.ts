@@ -31,7 +31,7 @@ export interface PreparedRepair extends RepairRequest {
 }
 
 function changeOf(operation: RepairOperation, gone: readonly string[]): Change | undefined {
-  if (operation.kind === 'apply') return { kind: 'apply', options: {} };
+  if (operation.kind === 'apply') return { kind: 'apply', options: { acceptsOmissions: true } };
   if (operation.kind === 'restart') return { kind: 'restart', request: { node: operation.node } };
   if (operation.kind === 'recover')
     return { kind: 'recover', options: { gone, at: new Date().toISOString() } };

@@ -8,7 +8,7 @@ import { type PlanOptions, presenceOn } from '../../../../shared/plan/index.js';
 import { withinLimit } from '../../../../shared/plan/limit.js';
 import { msg } from '../../../../shared/text/index.js';
 import { defined } from '../../../../shared/values/defined.js';
-import { topologyOf } from '../../../engine/state/topology-of.js';
+import { topologyOf, withImage } from '../../../engine/state/topology-of.js';
 import type { Dialogs } from '../../../ipc/dialogs.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';
 import type { HeldPlans } from '../../../ipc/held-plans.js';
@@ -39,7 +39,7 @@ export function applyHandlers(
   ): Promise<PlanView> =>
     tasks.run(task, async (signal) => {
       const written = withinLimit(topologyOf(text), change.kind === 'install-docker' ? limit : undefined);
-      const topology = image === undefined ? written : { ...written, image };
+      const topology = image === undefined ? written : withImage(written, image);
       const planned = await cluster.plan(topology, change, { signal, imageArchive });
       if (saved !== undefined) files.refuseOutdated(saved, planned.plan);
       plans.add(planned);

@@ -8,6 +8,7 @@ import { type ExecuteOptions, RESULT_CODES, runChange } from '../../../cli/execu
 import { declined, EXIT } from '../../../cli/exit.js';
 import { noteOldReleases } from '../../../cli/old-releases.js';
 import type { VaultOptions } from '../../../cli/vault.js';
+import { withImage } from '../../../engine/state/topology-of.js';
 import { readText } from '../../../store/input-file.js';
 import { writeTopologyFile } from '../../../store/topology-file.js';
 import { findUpgradePath, listUpgradeTasks, verifyUpgrade } from '../operations.js';
@@ -24,7 +25,7 @@ const terminalUi = (app: App, file: string, options: UpgradeOptions): UpgradeUi 
   readDocument: () => readText(file),
   editDocument: async (edit) => await writeTopologyFile(file, edit(await readText(file))),
   change: async ({ kind, version, image, text, edited, beforeApply }) => {
-    const topology = { ...parseTopology(file, text), image };
+    const topology = withImage(parseTopology(file, text), image);
     if (edited) app.note(msg`${file} was edited during the upgrade. The next plan includes these edits.`);
     const applied = await (kind === 'images'
       ? // The user confirmed the images together with the upgrade path.
