@@ -98,6 +98,8 @@ export function portsFor(question: PortQuestion): AgentPort[] {
 
 /** Port of the HTTP API. */
 export const API_PORT = 8500;
+/** Every agent listens there. */
+export const GOSSIP_PORT = 8301;
 /** Consul's default port for DNS. */
 export const AGENT_DNS_PORT = 8600;
 

@@ -53,6 +53,7 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'node-differs': 'error',
   'token-rejected': 'error',
   'token-revived': 'error',
+  'agent-public': 'error',
   'certificate-expired': 'error',
   'registrar-down': 'error',
   'registrar-lagging': 'error',

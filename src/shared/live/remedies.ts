@@ -4,6 +4,7 @@ import { canFollow, canRun, type Offers } from '../availability.js';
 import { groupBy } from '../group-by.js';
 import { suggestionsIn } from '../text/actions.js';
 import { english, type HintAction, type Message, msg, type Text } from '../text/index.js';
+import { CONSUL_ENTRY } from '../values/index.js';
 import { type Mute, workerMute } from '../values/mutes.js';
 import { isAboutList } from './problems.js';
 import { unsafeActions } from './server-sets.js';
@@ -199,6 +200,7 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'node-differs': suggestedOrPlan,
   'token-rejected': suggestedOrPlan,
   'token-revived': suggestedOrPlan,
+  'agent-public': () => [{ kind: 'keep-private', entries: [CONSUL_ENTRY] }],
   'certificate-expired': suggestedOrPlan,
   'certificate-ends': suggestedOrPlan,
   'env-file-outdated': suggestedOrPlan,

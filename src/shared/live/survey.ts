@@ -313,6 +313,8 @@ const host = z.object({
   forwardFilter: reading(z.enum(FORWARD_FILTERS)).exactOptional(),
   /** The node's instances that are open on a public address; only for a managed host that has one. */
   publicServices: reading(list(publicService, 10_000)).exactOptional(),
+  /** Only for an unsecured agent on a host with a public address, unless the document asks for open ports. */
+  isAgentOpen: reading(flag).exactOptional(),
   containerDns: reading(containerDns).exactOptional(),
   /** Running servers of this cluster that the document does not have here. `member`: the server is in the gossip pool, as during a migration. */
   formerServers: reading(

@@ -192,6 +192,7 @@ export type LiveProblemCode =
   | 'metadata-empty'
   | 'port-open'
   | 'keyring-differs'
+  | 'agent-public'
   | 'old-file-changed'
   | 'adoption-unfinished'
   | 'work-unfinished'

@@ -48,6 +48,7 @@ import { addCaReplacement } from './security/ca-replacement.js';
 import { addExposureCheck, afterExposedTokens, exposureIssues, unlessExposed } from './security/exposure.js';
 import { keepGossipKeys } from './security/kept-gossip-keys.js';
 import { removeKeysAfterRotation, repairKeyrings, warnOfQueuedRequests } from './security/keyring.js';
+import { openAgentIssues } from './security/open-agents.js';
 import { unfulfilledRequestIssue } from './security/requested.js';
 import { addRounds } from './security/roll-out.js';
 import { addRotation } from './security/rotation.js';
@@ -332,6 +333,7 @@ export const APPLY = {
   checkLineage: phase(lineageIssues),
   checkAdoption,
   checkDocument,
+  checkOpenAgents: phase(openAgentIssues),
   checkListen,
   checkIpv6: phase(ipv6Issues),
   checkOnlyServerAddress: phase(onlyServerAddressIssues),

@@ -64,7 +64,7 @@ export const NO_SNAPSHOT = [
 ] as const;
 export const EXPOSE = [
   '--expose-api',
-  msg`Allow Consul’s API to be open to the network without ACLs`.template,
+  msg`Allow Consul’s API to be open without ACLs, or an unsecured agent on a public address`.template,
 ] as const;
 export const CONSUL = [
   '--consul <file...>',

@@ -48,6 +48,7 @@ import { runHealthChecks } from './health-checks.js';
 import { readHostHealth, readWorkAlone } from './host-health.js';
 import type { Source } from './observer.js';
 import { readIgnoredChanges } from './old-files.js';
+import { readOpenAgent } from './open-agent.js';
 import { readBlockedServices } from './own-host.js';
 import { readPublicServices } from './public-services.js';
 import { recordRevision } from './revision.js';
@@ -294,9 +295,11 @@ async function surveyHost(
   ]);
   const mayBeOpen =
     visibleIn(health)?.isPublic && host.unmanaged === undefined && !observer.options.skipsLabeled;
-  const [data, publicServices] = await Promise.all([
+  const [data, publicServices, isAgentOpen] = await Promise.all([
     visit && readServerData(round, visit, visibleIn(health)),
     visit && mayBeOpen && readPublicServices(round, visit.place),
+    // The document does not say how an adopted container is secured.
+    visit && mayBeOpen && !visibleIn(health)?.adopted && readOpenAgent(round, host),
   ]);
   return {
     host: host.name,
@@ -320,6 +323,7 @@ async function surveyHost(
     ...(containerDns && { containerDns }),
     ...(blocked && { blocked }),
     ...(publicServices && { publicServices }),
+    ...(isAgentOpen && { isAgentOpen }),
     ...(emptyMetadata && { emptyMetadata }),
     ...(forwardFilter && { forwardFilter }),
   };

@@ -4,17 +4,30 @@ import { RaftyardError } from '../../../shared/errors.js';
 import { NEW_HOLDER } from '../../../shared/plan/index.js';
 import { traitsOf } from '../../../shared/plan/step-kinds.js';
 import type { Plan } from '../../../shared/plan/types.js';
-import { msg } from '../../../shared/text/index.js';
-import { needsApiConfirmation } from '../../../shared/topology/api.js';
+import { msg, nameList } from '../../../shared/text/index.js';
+import { CLOSE_AGENT_HINT, needsApiConfirmation } from '../../../shared/topology/api.js';
 import type { Topology } from '../../../shared/topology/types.js';
 
 /**
- * Requires explicit consent, in addition to `--yes`, for an API that is open to the network or to containers without ACLs.
+ * Requires explicit consent, in addition to `--yes`, for an API that is open to the network or to containers without ACLs, and for
+ * an unsecured agent on a public address.
  * @param exposeApi consent was given; only `apply` and `upgrade` have the option for it
  * @throws RaftyardError usage
  */
 export function refuseOpenApi(topology: Topology, plan: Plan, exposeApi: boolean): void {
-  if (!needsApiConfirmation(topology) || exposeApi) return;
+  if (exposeApi) return;
+  refuseApiWithoutAcls(topology, plan);
+  const hosts = plan.issues.flatMap(({ code, host }) => (code === 'agent-public' ? (host ?? []) : []));
+  if (hosts.length === 0) return;
+  throw new RaftyardError(
+    'usage',
+    msg`this plan opens the ports of an unsecured agent on a public address of ${nameList(hosts)}`,
+    { hint: msg`${CLOSE_AGENT_HINT} To open the ports anyway, apply with --expose-api.` },
+  );
+}
+
+function refuseApiWithoutAcls(topology: Topology, plan: Plan): void {
+  if (!needsApiConfirmation(topology)) return;
   // An adopted container already listens, so Raftyard does not expose it.
   if (!plan.steps.some((step) => traitsOf(step).createsAgent)) return;
   throw new RaftyardError(

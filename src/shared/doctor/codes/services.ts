@@ -36,6 +36,10 @@ export const SERVICE_CODES = {
     msg`A revoked token is valid again`,
     msg`Delete the token, and replace the secrets that it could read.`,
   ),
+  'agent-public': entry(
+    msg`An unsecured agent is open on a public address`,
+    msg`Add consul to privatePorts, or turn on all three parts of secure.`,
+  ),
   'agent-token-denied': entry(
     msg`An agent has no token that may update its node`,
     msg`Create a token with the node’s identity, and set it with consul acl set-agent-token agent.`,

@@ -7,6 +7,7 @@ import { hasOnlyKey } from '../../plan/security/keyring-types.js';
 import { RENEW_MS } from '../../probes/certificate.js';
 import { partial, unavailable, visibleIn } from '../../reading.js';
 import { asNode, firstOf, type Message, msg, suggest } from '../../text/index.js';
+import { CLOSE_AGENT_HINT } from '../../topology/api.js';
 import { reaches } from '../../values/index.js';
 import { AGENT_DOWN, type Evidence, failureOf } from '../evidence.js';
 import { OTHER_CLUSTER_HINT, otherClusterText, unknownClusterText } from '../identity.js';
@@ -202,6 +203,21 @@ export const SECURITY_RULES = [
           )
         : [];
     },
+  }),
+  rule({
+    subject: msg`the ports of unsecured agents`,
+    codes: ['agent-public'],
+    over: eachHost,
+    needs: ({ isAgentOpen }) => isAgentOpen && { isAgentOpen },
+    check: ({ isAgentOpen }, { host, ofNode }) => [
+      isAgentOpen &&
+        problem(
+          'agent-public',
+          { ...ofNode, host },
+          msg`the ports of ${asNode(ofNode.node)} are open on a public address, and the cluster is not fully secured: anyone can take control of it`,
+          msg`${CLOSE_AGENT_HINT} Then apply the document${suggest('apply')}.`,
+        ),
+    ],
   }),
   rule({
     subject: msg`gossip keys`,
