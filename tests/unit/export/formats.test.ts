@@ -85,7 +85,7 @@ describe.each(EXPORT_FORMATS.filter((format) => format !== 'prometheus'))(
     );
 
     it('documents the service files, how to reload the agent, and how to set up and remove DNS', () => {
-      const { topology } = readTopology(WITH_SERVICES);
+      const { topology } = readTopology(setField(WITH_SERVICES, ['secure'], false));
       if (topology === undefined) throw new Error('the example is not valid');
       const files = exportTopology(topology, format);
       const text = (path: string): string => files.find((file) => file.path === path)?.content ?? '';
@@ -101,7 +101,7 @@ describe.each(EXPORT_FORMATS.filter((format) => format !== 'prometheus'))(
     });
 
     it('has the services that need a token to register, or says that they are omitted', () => {
-      const { topology } = readTopology(setField(WITH_SERVICES, ['secure'], { ...FULLY_SECURED }));
+      const { topology } = readTopology(WITH_SERVICES);
       if (topology === undefined) throw new Error('the example is not valid');
       const files = exportTopology(topology, format);
       expect(files[0]?.content.includes('Services are not included')).toBe(format === 'config');

@@ -263,8 +263,11 @@ describe('a second apply', () => {
 });
 
 describe('the examples', () => {
+  /** Securing a cluster adds steps and checks of its own, which secrets.test.ts covers. */
   const example = (name: string): Topology => {
-    const { topology } = readTopology(readFileSync(`assets/examples/${name}.raftyard`, 'utf8'));
+    const { topology } = readTopology(
+      `${readFileSync(`assets/examples/${name}.raftyard`, 'utf8')}secure: false\n`,
+    );
     if (topology === undefined) throw new Error(`${name} is not valid`);
     return topology;
   };

@@ -1,4 +1,5 @@
 /** Format 2 of the document, and its relation to format 1. */
+import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { withValues } from '../../../src/renderer/lib/hint-edits.js';
@@ -117,6 +118,14 @@ it('writes into a new document only what differs', () => {
     settingsOf(fromTemplate('one', { name: 'shop', addresses: ['192.0.2.1'], secure }));
   expect(written(true)).toEqual({ raftyard: 2, api: 'containers', disableUpdateCheck: true });
   expect(written(false)).toEqual({ raftyard: 2, secure: false, disableUpdateCheck: true });
+});
+
+it.each(readdirSync('assets/examples'))('secures the example %s, unless it follows the tutorial', (name) => {
+  const { version, bootstrap, secure, privatePorts } = topologyOf(
+    readFileSync(`assets/examples/${name}`, 'utf8'),
+  );
+  const expected = bootstrap === 'classic' ? [NOT_SECURED, undefined] : [FULLY_SECURED, ['consul']];
+  expect([version, secure, privatePorts]).toEqual([2, ...expected]);
 });
 
 describe('a document that changes to format 2', () => {

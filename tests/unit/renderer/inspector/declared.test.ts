@@ -92,8 +92,9 @@ it('a declared setting is found by its label, help and key', () => {
   expect(found('firewall')).toEqual(['firewall', 'networks']);
 });
 
-it('a declared setting is in the reference page and the JSON Schema', () => {
-  const files = referenceOf(documentSchema, addressDocumentSchema);
+it('a declared setting is in the reference page and the JSON Schema', async () => {
+  const defaults = await import('../../../../src/shared/topology/defaults.js');
+  const files = referenceOf(documentSchema, addressDocumentSchema, defaults);
   expect(files['docs/reference/document.md']).toContain(
     '| `spareServers` | 2–9 | `4` | restart | Servers to keep in reserve. |',
   );
