@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { EXPORT_FORMATS, type ExportFormat, exportTopology } from '../../../src/shared/export/index.js';
-import { FULLY_SECURED, readTopology, setField } from '../../../src/shared/topology/index.js';
+import { readTopology, setField } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { modernTopology, seedTopology, topologyArbitrary } from '../desired/arbitrary.js';
 import { runs } from '../generated.js';
