@@ -37,7 +37,7 @@ export const portOfEntry = (entry: PrivateEntry): string => (typeof entry === 's
 export const writtenPort = (written: unknown): string =>
   String(isFields(written) ? written['port'] : written);
 
-const numberOrRange = (port: string): string | number => (/^\d+$/.test(port) ? Number(port) : port);
+export const numberOrRange = (port: string): string | number => (/^\d+$/.test(port) ? Number(port) : port);
 
 /** Returns an entry as a document has it: a single port is a number. */
 export const writtenEntry = (entry: PrivateEntry) =>
@@ -63,13 +63,13 @@ const CONSUL_PORTS = ['8300-8302', '8500-8503', '8600'];
 const MAX_SOURCES = 32;
 const CODE = 'bad-private-port';
 
-const scalar = (written: unknown): string =>
+export const scalar = (written: unknown): string =>
   typeof written === 'string' || typeof written === 'number' ? String(written) : '';
 
-function portProblem(text: string, otherwise: Problem['message']): Problem | undefined {
+export function portProblem(text: string, otherwise: Problem['message']): Problem | undefined {
   if (portRange(text) !== undefined) return undefined;
   if (/^[\d-]+\/(tcp|udp)$/i.test(text))
-    return { code: CODE, message: msg`a private port covers TCP and UDP: leave out the protocol` };
+    return { code: CODE, message: msg`an entry covers TCP and UDP: leave out the protocol` };
   return /^\d+:\d+$/.test(text)
     ? { code: CODE, message: msg`give only the host’s port, or a range with a dash such as 6000-6099` }
     : { code: CODE, message: otherwise };
@@ -127,7 +127,7 @@ function checkOpening({ port, from, ...others }: Record<string, unknown>, contex
   for (const problem of sourceProblems(listOf(from).map(scalar))) report(problem, 'from');
 }
 
-const portsSchema = (words: string) => [
+export const portsSchema = (words: string) => [
   { type: 'integer', minimum: 1, maximum: 65_535 },
   { type: 'string', pattern: `^(${words}[1-9][0-9]{0,4}(-[1-9][0-9]{0,4})?)$` },
 ];

@@ -33,6 +33,7 @@ const VALUES: Record<Exclude<Key, 'dns' | 'autopilot' | 'installDocker'>, readon
   firewall: ['open', 'disable', 'leave'],
   networks: [undefined, ['192.0.2.0/24']],
   privatePorts: [undefined, ['consul'], ['consul', 5432, '6000-6099']],
+  publicPorts: [undefined, [], [8080, '7000-7099']],
   wanServices: [undefined, true],
   data: ['volume', 'anonymous'],
   secure: [undefined, { gossip: true }],

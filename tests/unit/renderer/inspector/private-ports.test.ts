@@ -11,6 +11,8 @@ const ENTRY = '  - { port: 5432, from: [192.0.2.50, "2001:db8::/64"] } # the bac
 const TEXT = `name: shop\nprivatePorts:\n  - consul\n${ENTRY}  - 6000-6099\n`;
 const LINE = '5432 from 192.0.2.50, 2001:db8::/64';
 
+const PATH = ['privatePorts'];
+
 const written = (text: string): unknown => parse(text).privatePorts;
 
 it('shows who is admitted', () => {
@@ -23,7 +25,7 @@ it.each([
   [`consul\n${LINE}`, ['consul', BACKUP]],
   [`consul\n${LINE}\n6000-609\n80 fro`, ['consul', BACKUP, '6000-609', '80 fro']],
 ])('keeps the entry and its comment beside the edit %j', (lines, expected) => {
-  const text = withPortLines(TEXT, lines);
+  const text = withPortLines(TEXT, lines, PATH);
   expect(written(text)).toEqual(expected);
   expect(text).toMatch(/port: 5432, from: .* # the backup server/);
 });
@@ -31,7 +33,12 @@ it.each([
 it.each([
   ['80 FROM 10.8.0.0/24 192.0.2.7,', [{ port: 80, from: ['10.8.0.0/24', '192.0.2.7'] }]],
   ['80 from', [{ port: 80, from: [] }]],
-  [' \n', undefined],
 ])('writes %j', (lines, expected) => {
-  for (const text of [TEXT, 'name: shop\n']) expect(written(withPortLines(text, lines))).toEqual(expected);
+  for (const text of [TEXT, 'name: shop\n'])
+    expect(written(withPortLines(text, lines, PATH))).toEqual(expected);
+});
+
+it.each(['privatePorts', 'publicPorts'])('leaves an empty list when the lines of %s are deleted', (key) => {
+  expect(parse(withPortLines(`${key}: [8080]\n`, ' \n', [key]))).toEqual({ [key]: [] });
+  expect(withPortLines('name: shop\n', ' \n', [key])).toBe('name: shop\n');
 });

@@ -155,9 +155,9 @@ export function BackToDefault({
 }) {
   const say = useSay();
   const changed = useDocument((state) => isChanged(state.shown.value, path));
-  // Without this key, every private port would open at once, Consul's own included.
-  const isPrivatePorts = path[0] === 'privatePorts';
-  if (!changed || isPrivatePorts) return null;
+  // Without this key, every private port would open at once, or every public one would close.
+  const isPortList = path[0] === 'privatePorts' || path[0] === 'publicPorts';
+  if (!changed || isPortList) return null;
   return (
     <button type="button" className={styles.back} onClick={onDefault}>
       <Undo2 size={12} aria-hidden /> {say(msg`Reset to default`)}

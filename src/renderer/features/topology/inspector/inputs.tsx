@@ -141,7 +141,7 @@ export function PortsField(field: FieldProps & { readonly placeholder: string })
       maxRows={8}
       value={portsToLines(useWritten(field.path))}
       normalise={(lines) => portsToLines(linesToPorts(lines))}
-      commit={(lines) => rename(field.path, (text) => withPortLines(text, lines))}
+      commit={(lines) => rename(field.path, (text) => withPortLines(text, lines, field.path))}
     />
   );
 }

@@ -1,6 +1,6 @@
-/** Converts the document's `privatePorts` to lines such as `5432 from 192.0.2.50, 10.8.0.0/24`, and back. Pure. */
+/** Converts the document's `privatePorts` or `publicPorts` to lines such as `5432 from 192.0.2.50, 10.8.0.0/24`, and back. Pure. */
 
-import { edit } from '../../../../shared/topology/document.js';
+import { type DocumentPath, edit } from '../../../../shared/topology/document.js';
 import { isFields, list } from '../../../../shared/topology/lenient.js';
 import { writtenEntry } from '../../../../shared/topology/private-ports.js';
 import { asList, asText, linesToList, listToLines } from './fields.js';
@@ -20,15 +20,14 @@ export const linesToPorts = (lines: string) =>
     return writtenEntry(word?.toLowerCase() === 'from' ? { port, from } : line);
   });
 
-const PATH = ['privatePorts'];
-
-/** Returns a document with these lines as its private ports. The entries before and after the change keep their comments. */
-export const withPortLines = (text: string, lines: string): string =>
+/** Returns a document with these lines as the ports of a key. The entries before and after the change keep their comments. */
+export const withPortLines = (text: string, lines: string, path: DocumentPath): string =>
   edit(text, (document) => {
     const entries = linesToPorts(lines);
-    const [before, after] = [list(document.get(PATH)).map(lineOf), entries.map(lineOf)];
-    if (entries.length === 0) return document.delete(PATH);
-    if (before.length === 0) return document.set(PATH, entries);
+    const [before, after] = [list(document.get(path)).map(lineOf), entries.map(lineOf)];
+    // An empty list differs from an absent key.
+    if (entries.length === 0 && before.length === 0) return;
+    if (entries.length === 0 || before.length === 0) return document.set(path, entries);
     const shared = Math.min(before.length, after.length);
     let end = 0;
     while (end < shared && before.at(-1 - end) === after.at(-1 - end)) end++;
@@ -37,8 +36,8 @@ export const withPortLines = (text: string, lines: string): string =>
     const changed = entries.slice(start, after.length - end);
     const replaced = before.length - end - start;
     for (const [index, entry] of changed.entries())
-      if (index < replaced) document.set([...PATH, start + index], entry);
-      else document.insert(PATH, start + index, entry);
+      if (index < replaced) document.set([...path, start + index], entry);
+      else document.insert(path, start + index, entry);
     for (let left = replaced - changed.length; left > 0; left--)
-      document.delete([...PATH, start + changed.length]);
+      document.delete([...path, start + changed.length]);
   });

@@ -1,11 +1,11 @@
-/** Rules of the document for `api: containers` and `privatePorts`. */
+/** Rules of the document for `api: containers`, `privatePorts` and `publicPorts`. */
 
 import { msg } from '../../../text/message.js';
 import type { Draft } from '../../../topology/draft.js';
 import { fields, list } from '../../../topology/lenient.js';
-import { writtenPort } from '../../../topology/private-ports.js';
+import { AGENT_PORTS, writtenPort } from '../../../topology/private-ports.js';
 import type { Report } from '../../../topology/report.js';
-import { coversPort, isLoopback } from '../../../values/index.js';
+import { CONSUL_ENTRY, coversPort, isLoopback, overlapsPorts } from '../../../values/index.js';
 import { neededFor } from '../../../versions/index.js';
 import type { DocumentPart } from '../../contract/document.js';
 
@@ -45,10 +45,27 @@ function checkPrivatePorts(value: unknown, { hosts }: Draft, report: Report): vo
   }
 }
 
+/** Refuses a port that is both public and private. */
+function checkPublicPorts(value: unknown, report: Report): void {
+  const privateEntries = list(fields(value)['privatePorts']).map(writtenPort);
+  for (const [index, entry] of list(fields(value)['publicPorts']).map(String).entries()) {
+    const rival = privateEntries.find((one) =>
+      overlapsPorts(entry, one === CONSUL_ENTRY ? AGENT_PORTS : [one]),
+    );
+    if (rival !== undefined)
+      report.add(
+        'public-and-private',
+        ['publicPorts', index],
+        msg`${entry} overlaps the entry ${rival} of privatePorts: a port cannot be both public and private`,
+      );
+  }
+}
+
 export const portGuardDocument: DocumentPart = {
   check(value, draft, report) {
     checkContainerApi(draft, report);
     checkPrivatePorts(value, draft, report);
+    checkPublicPorts(value, report);
   },
   hostLists: null,
 };
