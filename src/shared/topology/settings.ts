@@ -16,6 +16,7 @@ import { keptSecuritySetting } from './kept-security.js';
 import { type Fields, fields, list as listOf, writtenAt } from './lenient.js';
 import { muteSetting } from './mute.js';
 import { privatePortsSetting } from './private-ports.js';
+import { publicPortsSetting } from './public-ports.js';
 import { pullSetting } from './pull.js';
 import { registerContainersSetting } from './register-containers.js';
 import { secureSetting } from './secure-parts.js';
@@ -190,6 +191,7 @@ export const SETTINGS = {
   }),
   networks: networksSetting,
   privatePorts: privatePortsSetting,
+  publicPorts: publicPortsSetting,
   wanServices: flag({
     onChange: 'restart',
     section: 'network',
