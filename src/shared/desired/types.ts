@@ -7,6 +7,7 @@ import type { HostRuntime } from '../topology/runtime.js';
 import type { SecurePart } from '../topology/secure-parts.js';
 import type { FirewallMode, Role } from '../topology/types.js';
 import type { FileSettings } from './file-settings.js';
+import type { DesiredLabeledPorts, LabeledRules } from './labeled-ports.js';
 
 export interface DesiredFile {
   /** Absolute path on the host. */
@@ -228,6 +229,8 @@ export interface DesiredNode {
   readonly containerApi?: { readonly bridge: string };
   /** Present if the document has `privatePorts`. */
   readonly privatePorts?: DesiredPrivatePorts;
+  /** Present if the document has a registrar. */
+  readonly labeledPorts?: DesiredLabeledPorts;
   readonly firewall: DesiredFirewall;
 }
 
@@ -269,6 +272,7 @@ export interface GuardSettings {
   readonly bridge: string;
   readonly api: boolean;
   readonly private?: PrivateRules | undefined;
+  readonly labeled?: LabeledRules | undefined;
 }
 
 /** Where an agent listens. */
