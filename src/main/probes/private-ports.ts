@@ -1,21 +1,27 @@
-/** Reads the rules of private ports from a host's packet filter. The script needs the shell function `lines`. */
+/** Reads the rules of private and labeled ports from a host's packet filter. The script needs the shell function `lines`. */
 
+import type { LabeledPort } from '../../shared/desired/labeled-ports.js';
 import { groupBy } from '../../shared/group-by.js';
+import type { LabeledInForce } from '../../shared/probes/labeled-ports.js';
 import type { RulesInForce } from '../../shared/probes/reach.js';
 import type { Opening } from '../../shared/topology/private-ports.js';
 import { withoutHostPrefix } from '../../shared/values/index.js';
 import type { Sections } from '../host/script-sections.js';
 
-/** Only the unit of a guard with private ports has the option `--wait`. A host without one needs no root. */
+/** Only the unit of a guard with private or labeled ports has the option `--wait`. A host without one needs no root. */
 export const PRIVATE_PORTS_SCRIPT = `if grep -qs -e ' --wait$' /etc/systemd/system/raftyard-api-guard-*.service; then
   [ "$(id -u)" = 0 ] || echo private-unread=yes
-  for table in $(nft list tables 2>/dev/null | sed -n 's/^table inet \\(raftyard_private_[0-9A-Za-z_]*\\)$/\\1/p'); do
-    lines private-nft "$(nft -nn list table inet "$table" | sed "s/^/$table /")"
+  for table in $(nft list tables 2>/dev/null | sed -n 's/^table inet \\(raftyard_[0-9A-Za-z_]*\\)$/\\1/p'); do
+    case $table in raftyard_private_*) kind=private ;; raftyard_labeled_*) kind=labeled ;; *) continue ;; esac
+    lines $kind-nft "$(nft -nn list table inet "$table" | sed "s/^/$table /")"
   done
-  lines private-iptables "$(iptables -w 1 -t mangle -S 2>/dev/null | grep raftyard_private_)"
-  if [ -e /proc/net/if_inet6 ]; then
-    lines private-ip6tables "$(echo none; ip6tables -w 1 -t mangle -S 2>/dev/null | grep raftyard_private_)"
-  fi
+  for program in iptables ip6tables; do
+    [ $program = iptables ] || [ -e /proc/net/if_inet6 ] || continue
+    listed=$($program -w 1 -t mangle -S 2>/dev/null)
+    for kind in private labeled; do
+      lines $kind-$program "$(echo none; printf '%s\\n' "$listed" | grep "raftyard_\${kind}_")"
+    done
+  done
 fi`;
 
 const matches = (lines: readonly string[], pattern: RegExp): string[] => [
@@ -93,7 +99,7 @@ function ofIptables(lines: readonly string[], ofIpv6: readonly string[] | undefi
 }
 
 const byCluster = (lines: readonly string[] = []) =>
-  groupBy(lines, (line) => /raftyard_private_(\w{8})/.exec(line)?.[1] ?? '');
+  groupBy(lines, (line) => /raftyard_(?:private|labeled)_(\w{8})/.exec(line)?.[1] ?? '');
 
 /** Returns the rules of each cluster that has some on the host; undefined if only root can read them. */
 export function parsePrivatePorts(all: Sections): RulesInForce[] | undefined {
@@ -105,4 +111,56 @@ export function parsePrivatePorts(all: Sections): RulesInForce[] | undefined {
       ofIptables(lines, ofIpv6 && (ofIpv6.get(cluster) ?? [])),
     ),
   ];
+}
+
+const labeledPortsOf = (protocol: string | undefined, ports = ''): LabeledPort[] =>
+  protocol === 'tcp' || protocol === 'udp'
+    ? (ports.match(/\d+/g) ?? []).map((port) => ({ port: Number(port), protocol }))
+    : [];
+
+const distinct = (ports: readonly LabeledPort[]): LabeledPort[] => [
+  ...new Map(ports.map((one) => [`${one.port}/${one.protocol}`, one])).values(),
+];
+
+/** The guard closes a port for the host's own sockets only if it also closes it for translated packets, so those rules tell both. */
+function labeledOfNft(lines: readonly string[]): LabeledInForce[] {
+  if (!lines.some((line) => /^\S+\s+drop\b/.test(line))) return [];
+  const closed = lines.flatMap((line) => {
+    const [, protocol, ports] = /^\S+\s+(tcp|udp) dport ([\d,{} ]+) jump /.exec(line) ?? [];
+    return labeledPortsOf(protocol, ports);
+  });
+  return [{ closed: distinct(closed), admitted: matches(lines, / saddr (\S+) accept/) }];
+}
+
+function closedByIptables(lines: readonly string[]): LabeledPort[] {
+  const isInPlace = [/^-A INPUT /, /^-A FORWARD /, /^-A \S+_s -m comment .* -j DROP$/].every((rule) =>
+    lines.some((line) => rule.test(line)),
+  );
+  return (isInPlace ? lines : []).flatMap((line) => {
+    const [, protocol, port] = / -p (tcp|udp) .*--dport (\d+) .*-j \S+_s$/.exec(line) ?? [];
+    return labeledPortsOf(protocol, port);
+  });
+}
+
+/** @param ofIpv6 undefined if the host has no IPv6 */
+function labeledOfIptables(lines: readonly string[], ofIpv6: readonly string[] | undefined): LabeledInForce {
+  const inIpv6 = closedByIptables(ofIpv6 ?? lines);
+  return {
+    closed: closedByIptables(lines).filter(({ port, protocol }) =>
+      inIpv6.some((one) => one.port === port && one.protocol === protocol),
+    ),
+    admitted: matches([...lines, ...(ofIpv6 ?? [])], /^-A \S+_s -s (\S+) /).map(withoutHostPrefix),
+  };
+}
+
+/** Returns the labeled ports that each cluster closes on the host; undefined if only root can read them. */
+export function parseLabeledPorts(all: Sections): LabeledInForce[] | undefined {
+  if (all.has('private-unread')) return undefined;
+  const ofIpv6 = all.has('labeled-ip6tables') ? byCluster(all.get('labeled-ip6tables')) : undefined;
+  return [
+    ...[...byCluster(all.get('labeled-nft')).values()].flatMap(labeledOfNft),
+    ...[...byCluster(all.get('labeled-iptables'))].map(([cluster, lines]) =>
+      labeledOfIptables(lines, ofIpv6 && (ofIpv6.get(cluster) ?? [])),
+    ),
+  ].filter(({ closed }) => closed.length > 0);
 }

@@ -35,7 +35,10 @@ export interface DesiredPart {
   readonly onNode:
     | ((
         placement: Placement,
-      ) => Pick<DesiredNode, 'containerApi' | 'privatePorts' | 'localAddress' | 'dns' | 'snapshots'>)
+      ) => Pick<
+        DesiredNode,
+        'containerApi' | 'privatePorts' | 'labeledPorts' | 'localAddress' | 'dns' | 'snapshots'
+      >)
     | null;
   /** Returns the addresses on which it needs the agent to listen. */
   readonly listeners: ((placement: Placement) => AgentListeners) | null;

@@ -1,10 +1,11 @@
 /** Facts, steps and issue codes of `api: containers` and `privatePorts`. */
 
 import type { Bridge } from '../../desired/discovered.js';
+import type { LabeledPort, LabeledRules } from '../../desired/labeled-ports.js';
 import type { GuardSettings, PrivateRules } from '../../desired/types.js';
 import type { Message } from '../../text/index.js';
 
-/** Collected if the document has `api: containers` or `privatePorts`, or if the host still has files of the guard. */
+/** Collected if the document has `api: containers`, `privatePorts` or a registrar, or if the host still has files of the guard. */
 export interface ContainerApiFacts {
   /** Absent if Docker has no default bridge with an IPv4 address. */
   readonly bridge?: Bridge;
@@ -16,8 +17,26 @@ export interface ContainerApiFacts {
   readonly watched: boolean;
   /** Present if a reload of the host's firewall flushes the rules. `held`: the service can keep a copy that stays. */
   readonly atReload?: 'held' | 'lost';
-  /** Present if the document or the host's script has private ports. */
+  /** Present if the document or the host's script has private or labeled ports. */
   readonly private?: PrivatePortFacts;
+  /** Present if the document has a registrar, or the host's script closes labeled ports. */
+  readonly labeled?: LabeledPortFacts;
+}
+
+export interface LabeledPortFacts {
+  /** What the host's script has; absent if it closes no labeled ports. */
+  readonly installed?: LabeledRules & { readonly api: boolean };
+  /** The rules of that script are in force. */
+  readonly isSet: boolean;
+  /** The labeled containers that publish ports for their services, also stopped ones; absent if they could not be read. */
+  readonly published?: readonly LabeledContainer[];
+}
+
+export interface LabeledContainer {
+  readonly container: string;
+  readonly isRunning: boolean;
+  /** The public ports are among them. */
+  readonly ports: readonly LabeledPort[];
 }
 
 export interface PrivatePortFacts {
@@ -35,11 +54,11 @@ export interface PrivatePortFacts {
   readonly foreign?: { readonly cluster: string; readonly ports: readonly string[] };
   /** Docker's bridges that have a name of their own, apart from the default one. */
   readonly bridges: readonly string[];
-  /** The port at which sshd accepted this login; read only for a user's ports. */
+  /** The port at which sshd accepted this login; read only for a user's or labeled ports. */
   readonly sshPort?: number;
-  /** The address from which this login comes; read only for a user's ports. */
+  /** The address from which this login comes; read only for a user's or labeled ports. */
   readonly loginFrom?: string;
-  /** Read only for a user's ports; absent if the host has none. */
+  /** Read only for a user's or labeled ports; absent if the host has none. */
   readonly tunnels?: readonly Tunnel[];
   /** The ports that containers publish, also stopped ones; read only for a user's ports. */
   readonly published?: readonly Published[];

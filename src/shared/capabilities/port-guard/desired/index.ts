@@ -1,6 +1,7 @@
 import { bridgeAddress, bridgeOn } from '../../../desired/discovered.js';
 import type { AgentListeners } from '../../../desired/types.js';
 import type { DesiredPart, Placement } from '../../contract/desired.js';
+import { desiredLabeledPorts } from './labeled-ports.js';
 import { desiredPrivatePorts } from './private-ports.js';
 
 function httpListeners({ topology, host, found }: Placement): AgentListeners {
@@ -18,6 +19,7 @@ export const portGuardDesired: DesiredPart = {
     return {
       ...(topology.api === 'containers' && { containerApi: { bridge: bridgeOn(host, found) } }),
       ...(topology.privatePorts && { privatePorts: desiredPrivatePorts(placement) }),
+      ...(topology.registerContainers && { labeledPorts: desiredLabeledPorts(placement) }),
     };
   },
   listeners: httpListeners,

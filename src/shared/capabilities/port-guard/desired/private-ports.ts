@@ -24,7 +24,7 @@ import {
 } from '../../../values/index.js';
 import type { Placement } from '../../contract/desired.js';
 
-const clusterOf = oncePer(
+export const clusterOf = oncePer(
   (topology: Topology): Pick<DesiredPrivatePorts, 'admitted' | 'outsiders' | 'members'> => {
     const { networks = [] } = topology;
     const isInside = insideOf(networks);

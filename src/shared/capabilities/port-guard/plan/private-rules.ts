@@ -62,8 +62,10 @@ const admittedOf = oncePer((all: Facts) =>
 );
 
 /** Returns the addresses and networks of the cluster. */
-export const clusterAddresses = ({ members, admitted }: DesiredPrivatePorts, all: Facts): readonly string[] =>
-  admittedOf(all)(members)(admitted);
+export const clusterAddresses = (
+  { members, admitted }: Pick<DesiredPrivatePorts, 'members' | 'admitted'>,
+  all: Facts,
+): readonly string[] => admittedOf(all)(members)(admitted);
 
 /** Returns the addresses on the interfaces of these members, without those of their containers' bridges. */
 export const interfaceAddresses = (members: DesiredPrivatePorts['members'], all: Facts): string[] =>
@@ -114,6 +116,10 @@ function dnsOnBridge({ node, facts }: OnHost, bridges: readonly string[]): Priva
   return { address: bridge.address, interfaces };
 }
 
+/** Returns the bridges with a name of their own that stand for the host's containers. */
+export const ownBridges = (input: OnHost): string[] =>
+  (input.facts.containerApi?.private?.bridges ?? []).filter((name) => !leadsOutside(input, name));
+
 /** Returns why a host cannot have private ports; undefined if it can. */
 export function obstacleOn(input: OnHost, bridge: string): Message | undefined {
   const { systemd, containerApi } = input.facts;
@@ -133,7 +139,7 @@ export function lastRules(input: PlannedHost): PrivateRules | undefined {
   const had = installedOn(facts)?.admitted ?? [];
   const stuck = membership.stuck.map(({ address }) => canonicalAddress(address));
   const lacking = new Set(notAdmitted(stuck, had));
-  const bridges = (facts.containerApi?.private?.bridges ?? []).filter((name) => !leadsOutside(input, name));
+  const bridges = ownBridges(input);
   const dns = dnsOnBridge(input, bridges);
   const rules = {
     consul: wanted.consul,

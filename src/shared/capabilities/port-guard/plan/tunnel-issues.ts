@@ -27,7 +27,7 @@ function neededOn(
 }
 
 /** Returns the needed tunnels by host. */
-const neededIn = oncePer((all: Facts): ReadonlyMap<string, readonly Tunnel[]> => {
+export const neededIn = oncePer((all: Facts): ReadonlyMap<string, readonly Tunnel[]> => {
   const hosts = Object.values(all).filter((facts) => facts.reachable);
   return new Map(hosts.map((facts) => [facts.host, neededOn(facts, hosts)]));
 });

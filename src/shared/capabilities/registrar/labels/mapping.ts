@@ -136,7 +136,7 @@ function mapPort(
  * Returns the test for whether a port's settings opt in. If the container gives a name anywhere, only named ports do. Otherwise tags or a
  * check do, under the image's name. Other keys do not: applications have variables such as `SERVICE_PORT` for their own purposes.
  */
-function optInTest(all: readonly Setting[]): (settings: PortSettings) => boolean {
+export function optInTest(all: readonly Setting[]): (settings: PortSettings) => boolean {
   if (all.some(({ name }) => name === 'name')) return (settings) => settings.has('name');
   return (settings) =>
     [...settings.keys()].some((name) => /^(tags|check_(https?|tcp|grpc|ttl|script|cmd))$/.test(name));

@@ -16,7 +16,7 @@ import type {
 /** Returns a port as Docker prints it: `80/tcp`. */
 export const portText = ({ number, protocol }: NamedPort): string => `${number}/${protocol}`;
 
-const isLocal = (address: string): boolean => /^(127\.|169\.254\.|::1$|fe80:)/i.test(address);
+export const isLocal = (address: string): boolean => /^(127\.|169\.254\.|::1$|fe80:)/i.test(address);
 
 /**
  * Chooses among the bindings of one port: the advertise address if a binding covers it, else the address that the port is bound to.
@@ -40,7 +40,7 @@ function choose(
   return other ?? (specific.length < bound.length ? 'port-other-family' : 'port-local');
 }
 
-function parsePort(text: string): NamedPort {
+export function parsePort(text: string): NamedPort {
   const [number = '', protocol = 'tcp'] = text.split('/');
   return { number: Number(number), protocol };
 }
@@ -58,7 +58,7 @@ export const isSwarmTask = ({ Config }: InspectedContainer): boolean =>
   Config?.Labels?.['com.docker.swarm.task.id'] !== undefined;
 
 /** Returns the container whose network a container shares, also through others; else the container itself. */
-function networkOwner(
+export function networkOwner(
   container: InspectedContainer,
   all: readonly InspectedContainer[],
 ): InspectedContainer | undefined {

@@ -39,7 +39,7 @@ export interface InspectedContainer {
   };
   readonly HostConfig?: {
     readonly NetworkMode?: string | undefined;
-    readonly PortBindings?: object | null;
+    readonly PortBindings?: Readonly<Record<string, readonly PortBinding[] | null>> | null;
     readonly PublishAllPorts?: boolean | undefined;
   };
   readonly NetworkSettings?: {

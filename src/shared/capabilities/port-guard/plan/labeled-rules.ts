@@ -1,0 +1,45 @@
+/** The rules of a host's labeled ports: those that the document asks for, and those that apply while a plan runs. Pure. */
+
+import type { LabeledRules } from '../../../desired/labeled-ports.js';
+import type { ReachableFacts } from '../../../plan/facts.js';
+import { WEB_PORTS } from '../../../topology/public-ports.js';
+import { canonicalAddress, coversPort } from '../../../values/index.js';
+import type { PlannedHost } from '../../contract/plan.js';
+import { publicAmong } from '../desired/labeled-ports.js';
+import { clusterAddresses, notAdmitted, obstacleOn, ownBridges, withAdmitted } from './private-rules.js';
+import { sparedPorts } from './spared-ports.js';
+
+/** Returns the rules of the host's script; undefined if it closes no labeled ports. */
+export const labeledOn = ({ containerApi }: ReachableFacts) => containerApi?.labeled?.installed;
+
+/** Returns whether these rules close a port if a labeled container publishes it. */
+export const closesPort = (rules: LabeledRules | undefined, port: number): boolean =>
+  rules !== undefined &&
+  !coversPort([...WEB_PORTS, ...rules.publicPorts, ...rules.spared], port) &&
+  (rules.kept?.some((one) => one.startsWith(`${port}/`)) ?? true);
+
+/** Returns the rules that the document asks for; undefined if it has no registrar, or the host cannot have them. */
+export function lastLabeledRules(input: PlannedHost): LabeledRules | undefined {
+  const { node, facts, all, membership } = input;
+  const wanted = node.labeledPorts;
+  if (wanted === undefined || obstacleOn(input, wanted.bridge) !== undefined) return undefined;
+  // A former node that the plan cannot remove stays admitted.
+  const stuck = membership.stuck.map(({ address }) => canonicalAddress(address));
+  const lacking = new Set(notAdmitted(stuck, labeledOn(facts)?.admitted ?? []));
+  const staying = stuck.filter((one) => !lacking.has(one));
+  return {
+    publicPorts: wanted.publicPorts,
+    spared: sparedPorts(input),
+    admitted: publicAmong(withAdmitted(clusterAddresses(wanted, all), staying)),
+    bridges: ownBridges(input),
+  };
+}
+
+/** Returns the rules that cut off no member: they admit the old addresses too. */
+export function firstLabeledRules({ facts, membership }: PlannedHost, last: LabeledRules): LabeledRules {
+  const leaving = membership.leaving.flatMap(({ address, alive }) =>
+    alive ? canonicalAddress(address) : [],
+  );
+  const former = [...(labeledOn(facts)?.admitted ?? []), ...leaving];
+  return { ...last, admitted: publicAmong(withAdmitted(last.admitted, former)) };
+}

@@ -1,0 +1,31 @@
+/** The ports that labeled containers publish for their services. Only the cluster and private addresses reach them. */
+
+/** A port of the host. */
+export interface LabeledPort {
+  readonly port: number;
+  readonly protocol: 'tcp' | 'udp';
+}
+
+/** What a document with a registrar asks for. The ports themselves are known only on the host. */
+export interface DesiredLabeledPorts {
+  /** The interface of Docker's default bridge. */
+  readonly bridge: string;
+  /** The document's `publicPorts`, without 80 and 443. */
+  readonly publicPorts: readonly string[];
+  /** The document's networks, and the advertise addresses outside them. */
+  readonly admitted: readonly string[];
+  /** The hosts that have a node. Their SSH address is absent if the document has networks. */
+  readonly members: readonly { readonly host: string; readonly login?: string }[];
+}
+
+/** The rules with which a host closes labeled ports. */
+export interface LabeledRules extends Pick<DesiredLabeledPorts, 'publicPorts'> {
+  /** The ports of sshd and of tunnels, which no label closes. */
+  readonly spared: readonly string[];
+  /** The cluster's addresses and networks, apart from the private ones. */
+  readonly admitted: readonly string[];
+  /** Docker's bridges that have a name of their own, apart from the default one. */
+  readonly bridges: readonly string[];
+  /** Present on a host that has lost its registrar: the ports that stay closed, such as `5432/tcp`. */
+  readonly kept?: readonly string[];
+}
