@@ -40,10 +40,14 @@ export class Containers {
   readonly #waiting = new Set<Alarm>();
   #inspections = 0;
 
-  /** @param onChange called when the view may have changed; `isUrgent` if a service may have to be withdrawn */
+  /**
+   * @param onChange called when the view may have changed; `isUrgent` if a service may have to be withdrawn
+   * @param onInspected gets every inspection, also of a container that is not running; undefined if it no longer exists
+   */
   constructor(
     private readonly engine: Pick<Engine, 'list' | 'inspect'>,
     private readonly onChange: (isUrgent: boolean) => void,
+    private readonly onInspected: (id: string, inspected: InspectedContainer | undefined) => void,
   ) {}
 
   #entry(id: string): Entry {
@@ -82,6 +86,7 @@ export class Containers {
         isGone = inspected?.State?.Running !== true;
         if (inspected !== undefined) entry.inspected = inspected;
         entry.error = undefined;
+        this.onInspected(id, inspected);
       } catch (error) {
         isGone = false;
         entry.error = messageOf(error);

@@ -1,11 +1,11 @@
-/** The four read-only calls of Docker's API that the registrar makes. Paths have no version: no single one suits Docker 20 and 29. */
+/** The read-only calls of Docker's API that the registrar makes. Paths have no version: no single one suits Docker 20 and 29. */
 import { Agent, get } from 'node:http';
 import { SWARM_TIMEOUT_MS, withSwarmMode } from '../shared/capabilities/registrar/labels/swarm.js';
 import type { InspectedContainer } from '../shared/capabilities/registrar/labels/types.js';
 import { HttpError, send } from './http.js';
 
 const TIMEOUT_MS = 10_000;
-const ACTIONS = ['start', 'kill', 'die', 'stop', 'destroy', 'pause', 'unpause', 'rename', 'health_status'];
+const ACTIONS = ['create', 'start', 'kill', 'die', 'stop', 'destroy', 'pause', 'unpause', 'rename', 'health_status'];
 
 export interface ListedContainer {
   readonly Id: string;
@@ -54,6 +54,12 @@ export class Engine {
   /** Returns the running and paused containers. */
   list(): Promise<ListedContainer[]> {
     return this.#get('/containers/json');
+  }
+
+  /** Returns the newest containers that are not running. */
+  listStopped(limit: number): Promise<ListedContainer[]> {
+    const filters = encodeURIComponent(JSON.stringify({ status: ['created', 'exited'] }));
+    return this.#get(`/containers/json?all=1&limit=${limit}&filters=${filters}`);
   }
 
   /** Returns undefined if the container no longer exists. @param last its last inspection */

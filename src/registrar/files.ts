@@ -1,7 +1,8 @@
-/** The registrar's files: the settings that it reads, the status that it writes, and the exits that it keeps for its next run. */
+/** The registrar's files: the settings that it reads, the status that it writes, and the exits and ports that it keeps for its next run. */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { dirname, join } from 'node:path';
+import { GUARD_PIPE } from '../shared/capabilities/registrar/labels/labeled-ports.js';
 import { type ContainerExits, exitsIn } from '../shared/capabilities/registrar/labels/exits.js';
 import type { RegistrarSettings } from '../shared/capabilities/registrar/labels/settings.js';
 import type { RegistrarStatus } from '../shared/capabilities/registrar/labels/status.js';
@@ -48,7 +49,7 @@ export function settingsReader(path: string): () => RegistrarSettings {
 }
 
 /** Replaces a file, so that a reader never sees half of it. */
-export function writeState(path: string, state: RegistrarStatus | ContainerExits): void {
+export function writeState(path: string, state: RegistrarStatus | ContainerExits | readonly string[]): void {
   writeFileSync(`${path}.new`, `${JSON.stringify(state)}\n`);
   renameSync(`${path}.new`, path);
 }
@@ -63,5 +64,22 @@ export function readExits(path: string): ContainerExits {
     return exitsIn(JSON.parse(readFileSync(path, 'utf8')));
   } catch {
     return {};
+  }
+}
+
+export const portsFile = ({ statusFile }: RegistrarSettings): string => join(dirname(statusFile), 'ports.json');
+
+export const guardPipeFile = ({ statusFile }: RegistrarSettings): string => join(dirname(statusFile), GUARD_PIPE);
+
+const isHostPort = (value: unknown): value is string =>
+  isText(value) && /^[1-9]\d*\/(tcp|udp)$/.test(value) && Number.parseInt(value, 10) <= 65_535;
+
+/** Returns the labeled ports of the last run; none if the file is missing or damaged. */
+export function readPorts(path: string): string[] {
+  try {
+    const stored: unknown = JSON.parse(readFileSync(path, 'utf8'));
+    return Array.isArray(stored) ? stored.filter(isHostPort) : [];
+  } catch {
+    return [];
   }
 }

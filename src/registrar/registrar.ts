@@ -14,6 +14,7 @@ import { Engine } from './engine.js';
 import { Exits } from './exits.js';
 import { exitsFile, readExits, settingsReader, writeState } from './files.js';
 import { HttpError, messageOf } from './http.js';
+import { PortReporter } from './port-reporter.js';
 import { Reconciler } from './reconciler.js';
 import { requestCheck } from './redeploy/check-request.js';
 import type { Host } from './redeploy/host.js';
@@ -82,6 +83,7 @@ export class Registrar {
         this.#exits.onEvent(event, this.#drain?.isActive === true);
         for (const listener of this.#host.listeners) listener(event, this.#exits.all[event.Actor.ID]);
       },
+      new PortReporter(engine, () => this.#settings),
     );
     this.#agent = new ConsulAgent(() => {
       this.#reconciler.reset();

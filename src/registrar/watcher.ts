@@ -4,6 +4,7 @@ import { Alarm } from './alarm.js';
 import { Containers } from './containers.js';
 import type { ContainerEvent, Engine } from './engine.js';
 import { messageOf } from './http.js';
+import type { PortReporter } from './port-reporter.js';
 
 const RETRY_MS = 500;
 /** Replayed events show a new registrar which containers are already stopping. */
@@ -25,6 +26,7 @@ export class Watcher {
     private readonly engine: Engine,
     private readonly onChange: (isUrgent: boolean) => void,
     private readonly onEvent: (event: ContainerEvent) => void,
+    private readonly ports: PortReporter,
   ) {}
 
   /**
@@ -40,6 +42,7 @@ export class Watcher {
         const isRefused = error instanceof Error && 'syscall' in error && error.syscall === 'connect';
         refusedSince = isRefused ? (refusedSince ?? performance.now()) : undefined;
         this.containers = undefined;
+        this.ports.onDisconnected();
         this.error = messageOf(error);
         this.onChange(false);
         if (refusedSince !== undefined && performance.now() - refusedSince > GIVE_UP_MS) throw error;
@@ -51,7 +54,7 @@ export class Watcher {
 
   /** Subscribes before listing, so that no event is missed in between. */
   async #watch(): Promise<void> {
-    const containers = new Containers(this.engine, this.onChange);
+    const containers = new Containers(this.engine, this.onChange, (id, inspected) => this.ports.onInspected(id, inspected));
     const since = Math.floor(Date.now() / 1000) - REPLAY_SECONDS;
     const stream = await this.engine.events(since, (event) => {
       this.onEvent(event);
@@ -65,10 +68,12 @@ export class Watcher {
     try {
       await containers.list();
       await containers.settled(FIRST_INSPECTIONS_MS);
+      void this.ports.onConnected();
       while (ended === undefined && !this.#isStopped) {
         this.containers = containers;
         this.error = undefined;
         this.onChange(false);
+        this.ports.report();
         await this.#alarm.sleep(PASS_INTERVAL_MS);
         if (ended === undefined && !this.#isStopped) await containers.list();
       }

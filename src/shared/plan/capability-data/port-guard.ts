@@ -28,6 +28,8 @@ export interface LabeledPortFacts {
   readonly installed?: LabeledRules & { readonly api: boolean };
   /** The rules of that script are in force. */
   readonly isSet: boolean;
+  /** The ports that the registrar last named to the guard, such as `5432/tcp`. */
+  readonly named?: readonly string[];
   /** The labeled containers that publish ports for their services, also stopped ones; absent if they could not be read. */
   readonly published?: readonly LabeledContainer[];
 }
@@ -136,6 +138,9 @@ export type PortGuardIssueCode =
   | 'api-reload-gap'
   | 'api-unguarded'
   | 'api-version'
+  | 'labeled-kept'
+  | 'labeled-released'
+  | 'labeled-unguarded'
   | 'private-chosen'
   | 'private-cut-off'
   | 'private-from'

@@ -1,6 +1,6 @@
 # A second copy of the guard's rules that no firewall can flush: an nftables table with the flag "owner". Only the process that created such
 # a table can change it, and it ends with that process. Needs Linux 5.12 and nftables 0.9.9.
-: "${guard:?}" "${guards_api?}" "${api_port:?}" "${private:?}" "${stamp_file:?}"
+: "${guard:?}" "${guards_api?}" "${api_port:?}" "${private:?}" "${labeled:?}" "${stamp_file:?}"
 
 ## Runs each line of the input as nftables commands, all in one process; with -c, only tests them.
 ## A host with firewalld may lack nft, but has the same library for Python.
@@ -21,7 +21,8 @@ for line in filter(str.strip, sys.stdin):
 
 ## A ruleset that was saved with a held table does not load while the table is held, so none is held if the boot file is a saved ruleset.
 saves_ruleset() {
-  grep -qs -e "table ip $guard" -e "table inet $private" -e 'chain DOCKER' /etc/nftables.conf /etc/sysconfig/nftables.conf /etc/nftables/*
+  grep -qs -e "table ip $guard" -e "table inet $private" -e "table inet $labeled" -e 'chain DOCKER' \
+    /etc/nftables.conf /etc/sysconfig/nftables.conf /etc/nftables/*
 }
 
 ## Succeeds if a boot file may have changed since the last call. It starts no process. A file that is moved changes its directory.
@@ -48,14 +49,19 @@ held_tables() {
     private_nft_table "${private}_held" 'flags owner;' | tr '\n' ';'
     echo
   fi
+  if has_labeled_ports; then
+    labeled_nft_table "${labeled}_held" 'flags owner;' | tr '\n' ';'
+    echo
+  fi
 }
 
 ## hold SECONDS: holds the tables, compares the host's interfaces at this interval, and returns when the rules are outdated.
 hold() {
   held=$(lookalikes)
   {
+    begin_following
     held_tables
-    while sleep "$1"; do
+    while next_round "$1"; do
       if bridges_changed && [ "$(lookalikes)" != "$held" ]; then break; fi
       if boot_file_changed && saves_ruleset; then break; fi
       ## The empty line fails if the reader has ended.
@@ -64,14 +70,16 @@ hold() {
   } | nft_lines >/dev/null
 }
 
+## Asks for the table that is held last.
 has_copy() {
-  if command -v nft; then nft list table inet "${private}_held"; else echo "list table inet ${private}_held" | nft_lines; fi
+  if has_labeled_ports; then table=${labeled}_held; else table=${private}_held; fi
+  if command -v nft; then nft list table inet "$table"; else echo "list table inet $table" | nft_lines; fi
 }
 
-## Waits a few seconds for the copy of the private ports. A firewall may start after the network, and firewalld flushes iptables once more
+## Waits a few seconds for the copy of the private and labeled ports. A firewall may start after the network, and firewalld flushes iptables once more
 ## after systemd counts it as started.
 await_copy() {
-  if ! has_private_ports || ! can_hold; then return 0; fi
+  if ! { has_private_ports || has_labeled_ports; } || ! can_hold; then return 0; fi
   for _ in 1 2 3 4 5 6 7 8 9 10; do
     has_copy >/dev/null 2>&1 && break
     sleep 0.5

@@ -16,17 +16,21 @@ are_listed() {
   [ $(($(printf '%s\n' "$2" | wc -l))) = $count ] && [ "$(printf '%s\n' "$2" | grep -cw "$(checksum_of "$1")")" = $count ]
 }
 
+## marked_nft_rules TABLE RULES: prints the commands that add the rules.
+marked_nft_rules() {
+  mark=$(checksum_of "$2")
+  printf '%s\n' "$2" | while read -r rule; do printf 'add rule inet %s %s comment "%s"\n' "$1" "$rule" "$mark"; done
+}
+
 ## private_nft_table NAME FLAGS: prints the commands that create the table.
 private_nft_table() {
-  rules=$(private_nft_rules)
-  mark=$(checksum_of "$rules")
   echo "add table inet $1 { $2 }"
   for chain in sources ports relay; do echo "add chain inet $1 $chain"; done
   ## This priority follows connection tracking, and precedes the translation of published ports.
   for hook in prerouting forward; do
     echo "add chain inet $1 $hook { type filter hook $hook priority -150; policy accept; }"
   done
-  printf '%s\n' "$rules" | while read -r rule; do printf 'add rule inet %s %s comment "%s"\n' "$1" "$rule" "$mark"; done
+  marked_nft_rules "$1" "$(private_nft_rules)"
 }
 
 private_nft_is_set() {
@@ -57,21 +61,27 @@ private_iptables_is_set() {
 # shellcheck disable=SC2059
 each_chain() { printf -- "$1\n" "$private" "$forward" "$relay" "$ports_chain" "$sources"; }
 
-## marked_rules PROGRAM: prints the rules as iptables-restore reads them.
+## marked_rules RULES: prints them as iptables-restore reads them.
 marked_rules() {
-  rules=$(private_iptables_rules "$1")
-  mark=$(checksum_of "$rules")
-  printf '%s\n' "$rules" | while read -r rule; do
+  mark=$(checksum_of "$1")
+  printf '%s\n' "$1" | while read -r rule; do
     printf -- '-A %s -m comment --comment %s -j %s\n' "${rule% -j *}" "$mark" "${rule##* -j }"
+  done
+}
+
+## add_jumps PROGRAM HOOK/CHAIN...: adds the rules that lead to these chains, unless they exist.
+add_jumps() {
+  program=$1
+  shift
+  for jump do
+    "$program" -w -t mangle -C "${jump%/*}" -j "${jump#*/}" 2>/dev/null || "$program" -w -t mangle -I "${jump%/*}" -j "${jump#*/}" || return 1
   done
 }
 
 ## Naming a chain creates or empties it, in the same transaction that adds its rules.
 private_iptables_set() {
-  restore_mangle "$1" "$(each_chain ':%s - [0:0]')" "$(marked_rules "$1")" || return 1
-  for jump in "PREROUTING/$private" "FORWARD/$forward"; do
-    "$1" -w -t mangle -C "${jump%/*}" -j "${jump#*/}" 2>/dev/null || "$1" -w -t mangle -I "${jump%/*}" -j "${jump#*/}" || return 1
-  done
+  restore_mangle "$1" "$(each_chain ':%s - [0:0]')" "$(marked_rules "$(private_iptables_rules "$1")")" &&
+    add_jumps "$1" "PREROUTING/$private" "FORWARD/$forward"
 }
 
 private_iptables_remove() {
@@ -98,4 +108,4 @@ private_set() {
 
 private_remove() { private_nft_remove && each_family private_iptables_remove; }
 
-guard_remove() { api_remove && private_remove && rm -f "$lookalikes_file" "$events_file" "$stamp_file"; }
+guard_remove() { api_remove && private_remove && labeled_remove && rm -f "$lookalikes_file" "$events_file" "$stamp_file"; }

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Drops connections to Consul's HTTP API that come neither from this host nor from its containers, and connections to the private ports
-# that do not come from the cluster.
+# that do not come from the cluster. The ports of labeled containers also accept private addresses.
 #
 #   consul-api-guard.sh            set the rules
 #   consul-api-guard.sh --check    exit with 0 if they are set
@@ -12,14 +12,17 @@
 : "${guards_api?}" "${rules_version:?}"
 export LC_ALL=C
 
-guard_is_set() { { [ -z "$guards_api" ] || api_is_set; } && { ! has_private_ports || private_is_set; }; }
+guard_is_set() {
+  { [ -z "$guards_api" ] || api_is_set; } && { ! has_private_ports || private_is_set; } && { ! has_labeled_ports || labeled_is_set; }
+}
 
-## One kind of rules is set even if the other fails.
+## One kind of rules is set even if another fails.
 guard_set() {
   failed=0
   remember_lookalikes
   if [ -n "$guards_api" ]; then api_set; else api_remove; fi || failed=1
   if has_private_ports; then private_set; else private_remove; fi || failed=1
+  if has_labeled_ports; then labeled_set; else labeled_remove; fi || failed=1
   return $failed
 }
 
@@ -27,8 +30,9 @@ case ${1:-} in
   '') guard_set ;;
   --check) guard_is_set ;;
   --watch)
+    open_pipes
     keep_second_copy &
-    keep_rules
+    keep_rules $!
     ;;
   --queue) await_firewalls ;;
   --wait) await_copy ;;

@@ -1,6 +1,6 @@
 /**
  * The guard: packet filter rules that drop connections to the API's port unless they arrive on loopback or on one of Docker's bridges. The
- * private ports also admit the addresses of the cluster.
+ * private ports also admit the addresses of the cluster, and the labeled ports any private address too.
  *
  * Linux accepts packets for any of its addresses on any interface, so a machine that routes the bridge's address to this host would reach
  * the API. The rules have an nftables table of their own, else a chain in the iptables table `mangle`: a drop there holds whatever the
@@ -13,6 +13,12 @@ import { GATEWAY_BRIDGE } from '../../../shell/bridge-rules.js';
 import { functionsText, type ProgramValues, programText } from '../../../shell/program.js';
 import { commandLine } from '../../../shell/quote.js';
 import { SYSTEMD_LIST, unitQuote } from '../../../shell/systemd.js';
+import { WEB_PORTS } from '../../../topology/public-ports.js';
+import { registrarPaths } from '../../registrar/desired/paths.js';
+import { PRIVATE_NETWORKS } from './labeled-ports.js';
+import LABELED from './guard-labeled.sh?raw';
+import LABELED_RULES from './guard-labeled-rules.sh?raw';
+import REGISTRAR from './guard-registrar.sh?raw';
 import GUARD from './guard.sh?raw';
 import API from './guard-api.sh?raw';
 import HOLD from './guard-hold.sh?raw';
@@ -44,6 +50,8 @@ export interface GuardLayout {
   readonly service: string;
   /** systemd's link to the service, which starts it with Docker. */
   readonly link: string;
+  /** The pipe through which the registrar names the labeled ports. */
+  readonly pipe: string;
 }
 
 /** Returns the names and paths of a cluster's guard. */
@@ -56,6 +64,7 @@ export function guardLayout(clusterId: string, workdir: string): GuardLayout {
     unit,
     service: `/etc/systemd/system/${unit}`,
     link: `/etc/systemd/system/docker.service.wants/${unit}`,
+    pipe: registrarPaths(workdir).guardPipe,
   };
 }
 
@@ -84,7 +93,35 @@ export const PRIVATE_LISTS = {
   alsoAt: 'also_at',
 } as const;
 
-const valuesOf = (guard: string, { bridge, api, private: rules }: GuardSettings): ProgramValues => ({
+/** Returns the name of the table or chain of the labeled ports. @param guard see {@link GuardLayout.name} */
+export const labeledTableOf = (guard: string): string => guard.replace('_api_', '_labeled_');
+
+/** The variables that hold each list of the labeled ports. */
+export const LABELED_LISTS = {
+  publicPorts: 'public_ports',
+  spared: 'spared_ports',
+  admitted: 'labeled_admitted',
+  bridges: 'labeled_bridges',
+  kept: 'kept_ports',
+} as const;
+
+const labeledValues = (guard: string, rules: GuardSettings['labeled'], pipe: string): ProgramValues => ({
+  closes_labeled: rules === undefined ? '' : 'yes',
+  labeled: labeledTableOf(guard),
+  ports_file: `/var/lib/${guard.replace(/^raftyard_(api_)?/, 'raftyard-ports-')}`,
+  state_file: `/run/${guard}.ports`,
+  registrar_pipe: pipe,
+  web_ports: WEB_PORTS.join(' '),
+  private_networks: PRIVATE_NETWORKS.join(' '),
+  ...Object.fromEntries(
+    Object.entries(LABELED_LISTS).map(([key, name]) => [
+      name,
+      rules?.[key as keyof typeof LABELED_LISTS]?.join(' ') ?? '',
+    ]),
+  ),
+});
+
+const valuesOf = (guard: string, { bridge, api, private: rules, labeled }: GuardSettings, pipe: string): ProgramValues => ({
   guard,
   bridge,
   gateway_bridge: GATEWAY_BRIDGE,
@@ -107,19 +144,24 @@ const valuesOf = (guard: string, { bridge, api, private: rules }: GuardSettings)
   dns_address: rules?.dns?.address ?? '',
   ethernet_prefixes: ETHERNET_PREFIXES.join(' '),
   outer_interfaces: rules?.dns?.interfaces.join(' ') ?? '',
+  ...labeledValues(guard, labeled, pipe),
 });
 
-const FUNCTIONS = [INTERFACES, API, PRIVATE_RULES, PRIVATE, HOLD];
+const FUNCTIONS = [INTERFACES, API, PRIVATE_RULES, PRIVATE, LABELED_RULES, LABELED, HOLD];
 
-/** Returns the functions of the guard's program, for probes and steps. @param guard see {@link GuardLayout.name} */
-export const guardFunctions = (guard: string, settings: GuardSettings): string =>
-  functionsText(valuesOf(guard, settings), ...FUNCTIONS);
+/**
+ * Returns the functions of the guard's program, for probes and steps.
+ * @param guard see {@link GuardLayout.name}
+ * @param pipe see {@link GuardLayout.pipe}; only a removal needs it
+ */
+export const guardFunctions = (guard: string, settings: GuardSettings, pipe = ''): string =>
+  functionsText(valuesOf(guard, settings, pipe), ...FUNCTIONS);
 
 const DOCKER = 'docker.service snap.docker.dockerd.service';
 
 /** Not after remote-fs.target, because a container of this host may serve one of those file systems. */
-const beforeDocker = (script: string): string =>
-  `Description=Keep other machines from Consul's HTTP API on Docker's bridge
+const beforeDocker = (script: string, hasLabeled: boolean): string =>
+  `Description=${hasLabeled ? 'Keep the internet from the ports of labeled containers' : "Keep other machines from Consul's HTTP API on Docker's bridge"}
 RequiresMountsFor=${unitQuote(script)}
 Before=${DOCKER}`;
 
@@ -135,12 +177,13 @@ Before=network-pre.target ${DOCKER}`;
  * and nftables.service every table. Stopping it leaves the rules, because the agent may keep running.
  * It names no firewall, whose own order could close a cycle; `--queue` waits for them instead.
  */
-function serviceOf({ script }: GuardLayout, hasPrivate: boolean): string {
+function serviceOf({ script }: GuardLayout, settings: GuardSettings): string {
+  const [hasPrivate, hasLabeled] = [settings.private !== undefined, settings.labeled !== undefined];
   const run = `/bin/sh ${unitQuote(script)}`;
-  const wait = hasPrivate ? `\nExecStartPost=${run} --wait` : '';
+  const wait = hasPrivate || hasLabeled ? `\nExecStartPost=${run} --wait` : '';
   return `# Written by Raftyard.
 [Unit]
-${hasPrivate ? BEFORE_NETWORK : beforeDocker(script)}
+${hasPrivate ? BEFORE_NETWORK : beforeDocker(script, hasLabeled)}
 
 [Service]
 ExecStartPre=-${run} --queue
@@ -160,7 +203,7 @@ export function guardFiles(
   settings: GuardSettings,
 ): readonly [script: DesiredFile, service: DesiredFile] {
   const values = {
-    ...valuesOf(places.name, settings),
+    ...valuesOf(places.name, settings, places.pipe),
     rules_version: RULES_VERSION,
     watch_seconds: WATCH_SECONDS - 1,
     unit: places.unit,
@@ -169,8 +212,8 @@ export function guardFiles(
     {
       path: places.script,
       mode: 0o755,
-      content: programText(GUARD, values, [...FUNCTIONS, WATCH, SYSTEMD_LIST, ORDER]),
+      content: programText(GUARD, values, [...FUNCTIONS, REGISTRAR, WATCH, SYSTEMD_LIST, ORDER]),
     },
-    { path: places.service, mode: 0o644, content: serviceOf(places, settings.private !== undefined) },
+    { path: places.service, mode: 0o644, content: serviceOf(places, settings) },
   ];
 }

@@ -3,8 +3,9 @@
 import type { LabeledRules } from '../../../desired/labeled-ports.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import { WEB_PORTS } from '../../../topology/public-ports.js';
-import { canonicalAddress, coversPort } from '../../../values/index.js';
-import type { PlannedHost } from '../../contract/plan.js';
+import { canonicalAddress, coversPort, isGuestInterface } from '../../../values/index.js';
+import { hostPortText } from '../../registrar/labels/labeled-ports.js';
+import type { OnHost, PlannedHost } from '../../contract/plan.js';
 import { publicAmong } from '../desired/labeled-ports.js';
 import { clusterAddresses, notAdmitted, obstacleOn, ownBridges, withAdmitted } from './private-rules.js';
 import { sparedPorts } from './spared-ports.js';
@@ -42,4 +43,28 @@ export function firstLabeledRules({ facts, membership }: PlannedHost, last: Labe
   );
   const former = [...(labeledOn(facts)?.admitted ?? []), ...leaving];
   return { ...last, admitted: publicAmong(withAdmitted(last.admitted, former)) };
+}
+
+/** Returns the closed ports that labeled containers still publish, each with its container; undefined if they could not be read. */
+export function closedInUse(facts: ReachableFacts, publicPorts: readonly string[] = []) {
+  const isClosed = (port: number): boolean => closesPort(labeledOn(facts), port) && !coversPort(publicPorts, port);
+  return facts.containerApi?.labeled?.published?.flatMap(({ container, ports }) =>
+    ports.filter(({ port }) => isClosed(port)).map((one) => ({ container, port: hostPortText(one) })),
+  );
+}
+
+const hasPublicAddress = ({ addresses }: ReachableFacts): boolean =>
+  addresses.some((one) => !one.private && !isGuestInterface(one.interface));
+
+/**
+ * Returns the rules of a host that loses its registrar; undefined if it needs none. Its containers keep running, and a database among them
+ * must not open to the internet. Without the list of containers, any closed port may be in use.
+ */
+export function keptRules({ node, facts }: OnHost): LabeledRules | undefined {
+  const installed = labeledOn(facts);
+  if (installed === undefined || !hasPublicAddress(facts)) return undefined;
+  const { api: _, ...rules } = installed;
+  const inUse = closedInUse(facts, node.publicPorts)?.map(({ port }) => port);
+  const kept = [...new Set(inUse ?? installed.kept ?? facts.containerApi?.labeled?.named)].sort();
+  return kept.length === 0 ? undefined : { ...rules, kept };
 }

@@ -9,6 +9,7 @@ import { firewallsOf } from '../../../shell/firewall.js';
 import type { OnHost, PlannedHost } from '../../contract/plan.js';
 import { bridgeRules, firewalldRule } from '../desired/api-firewall.js';
 import { guardFiles, guardLayout, guardPaths } from '../desired/guard.js';
+import { firstLabeledRules, keptRules, labeledOn, lastLabeledRules } from './labeled-rules.js';
 import { firstRules, installedOn, lastRules } from './private-rules.js';
 import { stateOfGuard } from './wording.js';
 
@@ -22,7 +23,7 @@ export function hasGuard({ node, facts }: OnHost): boolean {
 }
 
 export const bridgeOf = ({ node, facts }: OnHost): string =>
-  (node.containerApi ?? node.privatePorts)?.bridge ?? facts.containerApi?.bridge?.interface ?? DEFAULT_BRIDGE;
+  (node.containerApi ?? node.privatePorts ?? node.labeledPorts)?.bridge ?? facts.containerApi?.bridge?.interface ?? DEFAULT_BRIDGE;
 
 /** Returns the files of a guard. Without systemd, it has only the script. */
 export function filesOf({ node, facts }: OnHost, settings: GuardSettings): readonly DesiredFile[] {
@@ -32,12 +33,13 @@ export function filesOf({ node, facts }: OnHost, settings: GuardSettings): reado
 
 /** Returns whether the host has the rules of a guard, and a service that keeps them. */
 function isInForce({ node, facts }: OnHost, settings: GuardSettings): boolean {
-  const { guard, watched, private: privatePorts } = facts.containerApi ?? {};
+  const { guard, watched, private: privatePorts, labeled } = facts.containerApi ?? {};
   const isEnabled = digestAt(facts, guardLayout(node.clusterId, node.workdir).link) !== undefined;
   return (
     (!facts.systemd || (isEnabled && watched === true)) &&
     (!settings.api || guard === 'set') &&
-    (settings.private === undefined || privatePorts?.state === 'set')
+    (settings.private === undefined || privatePorts?.state === 'set') &&
+    (settings.labeled === undefined || labeled?.isSet === true)
   );
 }
 
@@ -49,16 +51,18 @@ function isInForce({ node, facts }: OnHost, settings: GuardSettings): boolean {
 export function guardNeed(input: PlannedHost, flushed: boolean): GuardNeed | undefined {
   const { node, facts, adopted } = input;
   const installed = installedOn(facts);
-  const hadApi = installed?.api ?? hasGuard(input);
+  const hadApi = (installed ?? labeledOn(facts))?.api ?? hasGuard(input);
   const isImpossible = facts.containerApi?.guard === 'impossible';
   const api = adopted ? hadApi : node.containerApi !== undefined && !isImpossible;
   const bridge = bridgeOf(input);
   const rules = lastRules(input);
-  if (rules === undefined && installed === undefined && (adopted || (node.containerApi && isImpossible)))
-    return undefined;
-  if (rules === undefined && !api) return hasGuard(input) ? { first: undefined, last: undefined } : undefined;
+  const labeled = node.labeledPorts === undefined ? keptRules(input) : lastLabeledRules(input);
+  const wantsPorts = rules !== undefined || labeled !== undefined;
+  const hadPorts = installed !== undefined || labeledOn(facts) !== undefined;
+  if (!wantsPorts && !hadPorts && (adopted || (node.containerApi && isImpossible))) return undefined;
+  if (!wantsPorts && !api) return hasGuard(input) ? { first: undefined, last: undefined } : undefined;
   // The agent listens on the bridge until it is recreated.
-  const first = { bridge, api: api || hadApi, private: rules && firstRules(input, rules) };
+  const first = { bridge, api: api || hadApi, private: rules && firstRules(input, rules), ...(labeled && { labeled: firstLabeledRules(input, labeled) }) };
   const isOutdated = filesOf(input, first).some(
     ({ path, content }) => digestAt(facts, path) !== sha256Hex(content),
   );
@@ -66,7 +70,7 @@ export function guardNeed(input: PlannedHost, flushed: boolean): GuardNeed | und
   return {
     first,
     ...(isChanged && { before: stateOfGuard(facts, first, isOutdated) }),
-    last: { bridge, api, private: rules },
+    last: { bridge, api, private: rules, ...(labeled && { labeled }) },
   };
 }
 

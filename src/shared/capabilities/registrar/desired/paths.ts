@@ -1,5 +1,7 @@
 /** Names and paths of a registrar on its host. */
 
+import { GUARD_PIPE } from '../labels/labeled-ports.js';
+
 /**
  * Label whose value is the cluster's ID. A registrar must not have the `raftyard.cluster` label: this and earlier releases treat every
  * container with that label as an agent.
@@ -22,6 +24,7 @@ export function registrarPaths(workdir: string) {
     /** The only folder that the registrar can write to. */
     state: `${root}/state`,
     status: `${root}/state/status.json`,
+    guardPipe: `${root}/state/${GUARD_PIPE}`,
     /** The script of the {@link drainUnit}. */
     drain: `${root}/drain.sh`,
     /** Records which image from an archive was verified against the pinned digest. */

@@ -4,6 +4,9 @@ import { MAX_SERVICES, optInTest } from './mapping.js';
 import { isLocal, networkOwner, parsePort } from './ports.js';
 import type { InspectedContainer, MappingOptions, NamedPort } from './types.js';
 
+/** The guard creates this pipe beside the registrar's status file, and reads the labeled ports from it. */
+export const GUARD_PIPE = 'guard.pipe';
+
 /** A port of the host, and the container's own port behind it. */
 interface Binding {
   readonly port: number;

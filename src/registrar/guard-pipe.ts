@@ -1,0 +1,39 @@
+/** Sends the labeled ports to the host's guard. A pipe needs no room on the disk, and wakes the guard at once. */
+import { closeSync, constants, openSync, statSync, writeSync } from 'node:fs';
+
+/** `absent`: the host has no guard. `failed`: its guard is not reading right now. */
+export type Delivery = 'sent' | 'absent' | 'failed';
+
+export class GuardPipe {
+  #last: string | undefined;
+
+  /**
+   * Sends the ports, unless this pipe has had them. A guard that starts creates a new pipe.
+   * @param held those that containers hold now. They are not sent, but a change makes the guard look for programs that take a port
+   */
+  send(path: string, ports: readonly string[], held: readonly string[]): Delivery {
+    try {
+      const pipe = statSync(path, { throwIfNoEntry: false });
+      if (pipe?.isFIFO() !== true) return 'absent';
+      const line = `ports ${ports.join(' ')} end\n`;
+      const news = [pipe.ino, pipe.birthtimeMs, line, held].join();
+      if (news === this.#last) return 'sent';
+      this.#last = undefined;
+      if (write(path, line) < line.length) return 'failed';
+      this.#last = news;
+      return 'sent';
+    } catch {
+      return 'failed';
+    }
+  }
+}
+
+/** Returns the number of bytes written. @throws if the pipe has no reader, or is full */
+function write(path: string, line: string): number {
+  const file = openSync(path, constants.O_WRONLY | constants.O_NONBLOCK);
+  try {
+    return writeSync(file, line);
+  } finally {
+    closeSync(file);
+  }
+}

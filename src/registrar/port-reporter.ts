@@ -1,0 +1,89 @@
+/** Tells the host's guard which ports labeled containers publish. It does not wait for the agent, which may be down. */
+import type { RegistrarSettings } from '../shared/capabilities/registrar/labels/settings.js';
+import type { InspectedContainer } from '../shared/capabilities/registrar/labels/types.js';
+import type { Engine } from './engine.js';
+import { guardPipeFile, portsFile, readPorts, writeState } from './files.js';
+import { GuardPipe } from './guard-pipe.js';
+import { PortClaims } from './port-claims.js';
+
+/** Only the newest stopped containers are inspected, because a build host may have thousands. */
+const MOST_STOPPED = 200;
+const RETRY_MS = 1000;
+
+const canPublish = ({ HostConfig }: InspectedContainer): boolean =>
+  Object.keys(HostConfig?.PortBindings ?? {}).length > 0 ||
+  HostConfig?.NetworkMode?.startsWith('container:') === true;
+
+export class PortReporter {
+  readonly #pipe = new GuardPipe();
+  readonly #claims: PortClaims;
+  /** The running containers, and the stopped ones that may publish a port. */
+  #containers = new Map<string, InspectedContainer>();
+  /** The containers that were inspected for other reasons while the stopped ones are read; undefined afterwards. */
+  #fresh: Set<string> | undefined = new Set();
+  #saved: string;
+  #retry: NodeJS.Timeout | undefined;
+
+  constructor(
+    private readonly engine: Pick<Engine, 'listStopped' | 'inspect'>,
+    private readonly settings: () => RegistrarSettings,
+  ) {
+    const remembered = readPorts(portsFile(settings()));
+    this.#claims = new PortClaims(remembered);
+    this.#saved = remembered.join();
+  }
+
+  /** Forgets the containers, because events are missed without a connection. The guard keeps the last list. */
+  onDisconnected(): void {
+    this.#containers = new Map();
+    this.#fresh = new Set();
+  }
+
+  /** Reads the stopped containers, once the running ones are known. Only then is the list complete enough to release a port. */
+  async onConnected(): Promise<void> {
+    const fresh = this.#fresh;
+    const stopped = await this.engine.listStopped(MOST_STOPPED).catch(() => []);
+    for (const { Id } of stopped) {
+      const inspected = await this.engine.inspect(Id).catch(() => undefined);
+      if (this.#fresh !== fresh) return;
+      if (!fresh?.has(Id)) this.#note(Id, inspected);
+    }
+    if (this.#fresh !== fresh) return;
+    this.#fresh = undefined;
+    this.report();
+  }
+
+  /** @param inspected undefined if the container no longer exists */
+  onInspected(id: string, inspected: InspectedContainer | undefined): void {
+    this.#fresh?.add(id);
+    this.#note(id, inspected);
+    this.report();
+  }
+
+  #note(id: string, inspected: InspectedContainer | undefined): void {
+    if (inspected !== undefined && (inspected.State?.Running === true || canPublish(inspected)))
+      this.#containers.set(id, inspected);
+    else this.#containers.delete(id);
+  }
+
+  /** Sends the ports if the guard does not have them. */
+  report(): void {
+    if (this.#fresh !== undefined) return;
+    const settings = this.settings();
+    const { ports, held } = this.#claims.update([...this.#containers.values()], settings, performance.now());
+    clearTimeout(this.#retry);
+    if (this.#pipe.send(guardPipeFile(settings), ports, held) === 'failed')
+      this.#retry = setTimeout(() => this.report(), RETRY_MS).unref();
+    this.#remember(settings, ports);
+  }
+
+  #remember(settings: RegistrarSettings, ports: readonly string[]): void {
+    if (ports.join() === this.#saved) return;
+    try {
+      writeState(portsFile(settings), ports);
+      this.#saved = ports.join();
+    } catch {
+      // The status file reports a full disk. The next run finds the ports of the existing containers by itself.
+    }
+  }
+}

@@ -1,0 +1,114 @@
+# Follows the registrar's list of labeled ports, and the programs of the host that take one of them.
+## The process that holds the second copy of the rules does this, because no other can change that copy. It reads one pipe, which has the
+## registrar's lines and an empty line for each round. So it reacts at once, and starts no process while it is idle.
+##
+##   registrar ──▶ $registrar_pipe ──▶ cat ──▶ descriptor 3 ──▶ next_round
+##   keep_rules ──▶ an empty line ─────────────────┘
+: "${labeled:?}" "${kept_ports?}" "${registrar_pipe:?}" "${state_file:?}"
+
+## The sockets are read about once a minute. While a program could take a port that has just become free, they are read in every round, for
+## about ten minutes.
+SOCKET_ROUNDS=15 VACANT_ROUNDS=150
+
+open_pipes() {
+  has_labeled_ports || return 0
+  rm -f "$state_file.pipe"
+  mkfifo -m 600 "$state_file.pipe" || fail "Cannot create $state_file.pipe."
+  exec 3<>"$state_file.pipe"
+  rm -f "$state_file.pipe"
+  relay=
+  ## The guard precedes the registrar. It creates the folder only now, so that it does not bring back one that a plan removes.
+  [ -n "$kept_ports" ] || (umask 077 && mkdir -p "${registrar_pipe%/*}")
+  keep_relay
+}
+
+## A new pipe makes the registrar repeat its list. On a full disk, the old pipe may have to do.
+keep_relay() {
+  [ -z "$kept_ports" ] && [ -d "${registrar_pipe%/*}" ] || return 0
+  # shellcheck disable=SC3013
+  if [ -n "$relay" ] && [ "$registrar_pipe" -ef /dev/fd/4 ] && kill -0 "$relay" 2>/dev/null; then return 0; fi
+  [ -z "$relay" ] || kill "$relay" 2>/dev/null
+  relay=
+  rm -f "$registrar_pipe.new"
+  mkfifo -m 600 "$registrar_pipe.new" && mv -f "$registrar_pipe.new" "$registrar_pipe"
+  [ -p "$registrar_pipe" ] && ! [ -L "$registrar_pipe" ] || return 0
+  exec 4<>"$registrar_pipe"
+  cat <&4 >&3 &
+  relay=$!
+}
+
+## announce_round PROCESS: wakes the process that follows the registrar. If that has ended, systemd starts the service again.
+announce_round() {
+  has_labeled_ports || return 0
+  kill -0 "$1" 2>/dev/null || fail 'The process that follows the registrar has ended.'
+  keep_relay
+  echo >&3
+}
+
+has_vacant_port() {
+  for port in $wanted; do
+    case ${sockets?} in *":${port%/*} "*) ;; *) return 0 ;; esac
+  done
+  return 1
+}
+
+## Finding the owners of sockets reads all processes, so that is done only if the sockets have changed.
+read_sockets() {
+  last_sockets=$sockets sockets='' unread_rounds=0
+  if [ -n "$wanted" ] && ! sockets=$(wanted_sockets -lntue 2>/dev/null); then
+    taken=$wanted
+    return
+  fi
+  [ "$sockets" != "$last_sockets" ] || return 0
+  find_taken
+  if has_vacant_port; then eager_rounds=$VACANT_ROUNDS; elif [ "$eager_rounds" -gt 2 ]; then eager_rounds=0; fi
+}
+
+## The second copy comes first, because its process is already running.
+change_rules() {
+  save_state
+  printf 'flush chain inet %s %s; ' "${labeled}_held" input "${labeled}_held" forward
+  port_nft_rules "add rule inet ${labeled}_held %s; "
+  echo
+  write_labeled_rules >&2 && store_ports
+}
+
+## A process that held the copy may have ended in the middle of a change, so the first round sets the rules in any case.
+begin_following() {
+  has_labeled_ports || return 0
+  load_state
+  sockets=unread applied='' unread_rounds=0 eager_rounds=2
+}
+
+## next_round SECONDS: waits for the next round or the registrar's next line. Prints the commands that update the second copy.
+next_round() {
+  if ! has_labeled_ports; then
+    sleep "$1"
+    return
+  fi
+  read -r message <&3 || return 1
+  if [ -z "$message" ]; then
+    unread_rounds=$((unread_rounds + 1))
+    [ "$eager_rounds" -gt 0 ] || [ $unread_rounds -ge $SOCKET_ROUNDS ] || return 0
+    [ "$eager_rounds" = 0 ] || eager_rounds=$((eager_rounds - 1))
+  elif parse_ports "$message"; then
+    wanted=${parsed?}
+    ## The registrar also writes when a container stops, whose proxy may outlive it for a moment.
+    [ "$eager_rounds" -gt 2 ] || eager_rounds=2
+  else
+    warn 'The registrar has sent something other than ports.'
+    return 0
+  fi
+  read_sockets
+  [ "$applied" = "$wanted, $taken" ] || { with_state change_rules && applied="$wanted, $taken"; }
+  return 0
+}
+
+## Waits for about a minute, in which no second copy is held.
+follow_without_copy() {
+  if ! has_labeled_ports; then
+    sleep 60
+    return
+  fi
+  for _ in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15; do next_round; done >/dev/null
+}
