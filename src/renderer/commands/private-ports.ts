@@ -1,10 +1,11 @@
-/** Changes who can connect to a port. Each command only edits the document's `privatePorts`, and opens the plan. */
+/** Changes who can connect to a port. Each command only edits the document's `privatePorts` or `publicPorts`, and opens the plan. */
 import { msg } from '../../shared/text/index.js';
 import {
   withAdmitted,
   withoutPrivatePort,
   withPrivatePorts,
 } from '../../shared/topology/private-port-edits.js';
+import { withoutPublicPorts, withPublicPorts } from '../../shared/topology/public-port-edits.js';
 import { closeDialog, useUi } from '../stores/ui.js';
 import { showPlan } from './commands.js';
 import { attempt } from './notify.js';
@@ -28,6 +29,10 @@ export const keepPrivate = (entries: readonly string[]): void =>
   plan((text) => withPrivatePorts(text, entries));
 
 export const openAgain = (port: string): void => plan((text) => withoutPrivatePort(text, port));
+
+export const makePublic = (port: string): void => plan((text) => withPublicPorts(text, [port]));
+
+export const closeAgain = (port: string): void => plan((text) => withoutPublicPorts(text, [port]));
 
 export const askForAddress = (port: string): void =>
   useUi.getState().openDialog({ kind: 'allow-address', port });

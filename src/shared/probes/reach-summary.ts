@@ -2,8 +2,9 @@
 
 import { groupBy } from '../group-by.js';
 import { firstOf, type Message, msg } from '../text/index.js';
+import { WEB_PORTS } from '../topology/public-ports.js';
 import { overlapsPorts, portEntries } from '../values/index.js';
-import type { PortReach, Reach } from './reach.js';
+import { type Level, levelOf, type PortReach } from './reach.js';
 
 /** A port of a container. Without `reach`, it is unknown who can connect. */
 export interface HostPort extends Partial<PortReach> {
@@ -14,20 +15,20 @@ export interface HostPort extends Partial<PortReach> {
 }
 
 export interface ReachSummary {
-  readonly reach: Reach;
+  readonly reach: Level;
   readonly admitted: readonly string[];
 }
 
-const OPEN: readonly Reach[] = ['internet', 'network', 'firewall'];
-const PRIVATE: readonly Reach[] = ['networks', 'addresses', 'cluster'];
+const OPEN: readonly Level[] = ['internet', 'network', 'firewall'];
+const PRIVATE: readonly Level[] = ['networks', 'addresses', 'cluster'];
 /** A port that is known to be open is worse than an unknown one. */
-const WIDEST_FIRST: readonly Reach[] = [...OPEN, 'unknown', ...PRIVATE, 'host'];
+const WIDEST_FIRST: readonly Level[] = [...OPEN, 'unknown', 'internal', ...PRIVATE, 'host'];
 
-export const isOpenReach = (reach: Reach): boolean => OPEN.includes(reach);
+export const isOpenReach = (reach: Level): boolean => OPEN.includes(reach);
 
 /** A host that could not be checked may let others through to a private port. */
-const certainReach = ({ reach = 'unknown', uncheckedHosts }: Partial<PortReach>): Reach =>
-  uncheckedHosts === undefined || isOpenReach(reach) ? reach : 'unknown';
+const certainReach = (port: Partial<PortReach>): Level =>
+  port.uncheckedHosts === undefined || isOpenReach(levelOf(port)) ? levelOf(port) : 'unknown';
 
 /** Returns the reach of the most open port, with everyone whom any of them admits. */
 export function widestReach(ports: readonly Partial<PortReach>[]): ReachSummary {
@@ -42,10 +43,12 @@ export function widestReach(ports: readonly Partial<PortReach>[]): ReachSummary 
 export function reachWord({ reach, admitted }: ReachSummary): Message {
   if (isOpenReach(reach)) return msg`open{#port}`;
   if (reach === 'unknown') return msg`unknown`;
+  if (reach === 'internal') return msg`internal`;
   return admitted.length === 0 ? msg`private` : msg`private + ${firstOf(admitted, 1)}`;
 }
 
-export type ReachAction = 'keep-private' | 'allow-address' | 'open-again';
+const ACTIONS = ['make-public', 'close-again', 'keep-private', 'allow-address', 'open-again'] as const;
+export type ReachAction = (typeof ACTIONS)[number];
 
 /** A port or a long run of ports, on all hosts together, as `privatePorts` treats it. */
 export interface ReachChoice extends ReachSummary {
@@ -66,14 +69,23 @@ function actionsFor(port: HostPort, listed: readonly string[]): ReachAction[] {
   return actions;
 }
 
-const ACTION_ORDER: readonly ReachAction[] = ['keep-private', 'allow-address', 'open-again'];
+/** Returns the edit of `publicPorts` that changes a port. An entry has no effect on a port without a label, or on a private one. */
+function publicActionsFor(port: HostPort, listed: readonly string[], listedPublic: readonly string[]): ReachAction[] {
+  const entry = String(port.port);
+  if (port.labeled !== true || overlapsPorts(entry, [...listed, ...WEB_PORTS])) return [];
+  if (overlapsPorts(entry, listedPublic)) return ['close-again'];
+  return port.chosenPorts === undefined ? ['make-public'] : [];
+}
 
-/** @param listed the ports and ranges of the document's `privatePorts` */
-export function reachChoices(ports: readonly HostPort[], listed: readonly string[]): ReachChoice[] {
+/**
+ * @param listed the ports and ranges of the document's `privatePorts`
+ * @param listedPublic those of its `publicPorts`
+ */
+export function reachChoices(ports: readonly HostPort[], listed: readonly string[], listedPublic: readonly string[] = []): ReachChoice[] {
   const known = ports.filter(({ port }) => port > 0);
   const singles = [...groupBy(known, ({ port }) => port)].map(([port, onHosts]) => {
-    const offered = onHosts.flatMap((onHost) => actionsFor(onHost, listed));
-    const actions = ACTION_ORDER.filter((action) => offered.includes(action));
+    const offered = onHosts.flatMap((onHost) => [...publicActionsFor(onHost, listed, listedPublic), ...actionsFor(onHost, listed)]);
+    const actions = ACTIONS.filter((action) => offered.includes(action));
     return { port, ...widestReach(onHosts), actions };
   });
   const alike = groupBy(singles, ({ reach, admitted, actions }) => [reach, admitted, actions].join(' '));

@@ -35,10 +35,29 @@ export interface RulesInForce {
 
 /**
  * From the narrowest to the widest. `addresses`: an entry's `from` admits others to this port. `networks`: others are admitted to every private
- * port. `firewall`: the host's firewall decides. `network`: any machine that reaches the host.
+ * port. `internal`: a labeled port, which admits the cluster and private addresses. `firewall`: the host's firewall decides.
+ * `network`: any machine that reaches the host.
  */
-const REACHES = ['host', 'cluster', 'addresses', 'networks', 'firewall', 'network', 'internet'] as const;
-export type Reach = (typeof REACHES)[number] | 'unknown';
+const LEVELS = [
+  'host',
+  'cluster',
+  'addresses',
+  'networks',
+  'internal',
+  'firewall',
+  'network',
+  'internet',
+] as const;
+export type Level = (typeof LEVELS)[number] | 'unknown';
+
+/** JSON reports the level `internal` as `network`, with `closedToInternet`. */
+export type Reach = Exclude<Level, 'internal'>;
+
+export const levelOf = ({ reach = 'unknown', closedToInternet }: Partial<PortReach>): Level =>
+  closedToInternet ? 'internal' : reach;
+
+const reachAt = (level: Level): Pick<PortReach, 'reach' | 'closedToInternet'> =>
+  level === 'internal' ? { reach: 'network', closedToInternet: true } : { reach: level };
 
 /** A socket through which a container or a service accepts connections. */
 export interface Entrance {
@@ -84,6 +103,10 @@ export interface HostExposure {
 /** A list that would be empty is absent, except `openPorts`. */
 export interface PortReach {
   readonly reach: Reach;
+  /** Present if a labeled container publishes it for a service, so that `publicPorts` decides whether the internet reaches it. */
+  readonly labeled?: true;
+  /** Present if it accepts only the cluster and private addresses, because its container is labeled. `reach` is then `network`. */
+  readonly closedToInternet?: true;
   /** The fixed ports on the host that are not private, and that `privatePorts` would close. */
   readonly openPorts: readonly number[];
   /** The ports that Docker has chosen, if not all that it could choose are private. It chooses anew at each start. */
@@ -173,14 +196,14 @@ export function reachOf(
 ): PortReach | undefined {
   if (entrances.length === 0) return undefined;
   const all = entrances.flatMap((one) => [reachOfEntrance(one, host, members), ...directReach(one)]);
-  const has = (reach: Reach): boolean => all.some((one) => one.reach === reach);
-  const widest = REACHES.findLast(has);
+  const has = (level: Level): boolean => all.some((one) => levelOf(one) === level);
+  const widest = LEVELS.findLast(has);
   const joined = <T>(pick: (one: PortReach) => readonly T[] | undefined): T[] | undefined => {
     const items = [...new Set(all.flatMap((one) => pick(one) ?? []))];
     return items.length === 0 ? undefined : items;
   };
   return {
-    reach: widest === undefined || (has('unknown') && widest !== 'internet') ? 'unknown' : widest,
+    ...reachAt(widest === undefined || (has('unknown') && widest !== 'internet') ? 'unknown' : widest),
     openPorts: joined((one) => one.openPorts) ?? [],
     ...defined({
       chosenPorts: joined((one) => one.chosenPorts),

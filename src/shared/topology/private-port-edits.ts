@@ -6,6 +6,7 @@ import { CONSUL_ENTRY, coversPort, insideOf, overlapsPorts } from '../values/ind
 import { type DocumentPath, edit, TopologyDocument } from './document.js';
 import { fields, isFields, list } from './lenient.js';
 import { AGENT_PORTS, canonicalSource, openingProblem, writtenEntry, writtenPort } from './private-ports.js';
+import { withoutPublicPorts } from './public-port-edits.js';
 import { readSource } from './source.js';
 import { YamlEditor } from './yaml-editor.js';
 
@@ -19,9 +20,9 @@ function isAliased(text: string, path: DocumentPath): boolean {
   return isAlias(node) || (isCollection(node) && node.anchor !== undefined);
 }
 
-/** Returns a document whose `privatePorts` also has these entries. */
+/** Returns a document whose `privatePorts` also has these entries. A private port cannot be public. */
 export const withPrivatePorts = (text: string, entries: readonly string[]): string =>
-  edit(text, (document) => {
+  edit(withoutPublicPorts(text, entries), (document) => {
     const written = list(document.get(PATH)).map(writtenPort);
     const missing = entries.filter(
       (entry) => !written.includes(entry) && !coversPort(written, Number(entry)),
@@ -36,7 +37,7 @@ export const withPrivatePorts = (text: string, entries: readonly string[]): stri
  * @throws RaftyardError `usage` if the document would not accept them
  */
 export function withAdmitted(text: string, port: string, typed: readonly string[]): string {
-  const document = TopologyDocument.open(text);
+  const document = TopologyDocument.open(withoutPublicPorts(text, [port]));
   const written = list(document.get(PATH));
   const own = written.filter((entry) => writtenPort(entry) === port);
   const admitted = own.flatMap(sourcesOf);

@@ -8,10 +8,10 @@ import {
   reachWord,
   widestReach,
 } from '../../../shared/probes/reach-summary.js';
-import { containerReachNotes, hostReachNotes, reachText } from '../../../shared/probes/reach-text.js';
+import { CLOSED_BY_LABEL, containerReachNotes, hostReachNotes, reachText } from '../../../shared/probes/reach-text.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { portOfEntry } from '../../../shared/topology/private-ports.js';
-import { askForAddress, KEEP_PRIVATE, keepPrivate, openAgain } from '../../commands/private-ports.js';
+import { askForAddress, closeAgain, KEEP_PRIVATE, keepPrivate, makePublic, openAgain } from '../../commands/private-ports.js';
 import { useSay } from '../../i18n/index.js';
 import { useCan } from '../../stores/connection.js';
 import { useDocument, validTopology } from '../../stores/document.js';
@@ -19,6 +19,8 @@ import { useApplyWaits } from '../../stores/problems.js';
 import styles from './container.module.css';
 
 const ACTIONS: Readonly<Record<ReachAction, { label: Message; run(port: string): void }>> = {
+  'make-public': { label: msg`Open to the internet`, run: makePublic },
+  'close-again': { label: msg`Close to the internet`, run: closeAgain },
   'keep-private': { label: KEEP_PRIVATE, run: (port) => keepPrivate([port]) },
   'allow-address': { label: msg`Allow an address…`, run: askForAddress },
   'open-again': { label: msg`Open again`, run: openAgain },
@@ -88,8 +90,9 @@ const POINTER_EVENTS = ['mousedown', 'touchstart'];
 function Choices({ ports, onClose }: Pick<ReachMenuProps, 'ports'> & { onClose(): void }) {
   const say = useSay();
   const applyWaits = useApplyWaits();
-  const listed = useDocument(validTopology)?.privatePorts ?? [];
-  const notes = [...containerReachNotes(ports), ...hostReachNotes(ports)];
+  const { privatePorts = [], publicPorts } = useDocument(validTopology) ?? {};
+  const isClosedByLabel = ports.some(({ closedToInternet }) => closedToInternet);
+  const notes = [...(isClosedByLabel ? [CLOSED_BY_LABEL] : []), ...containerReachNotes(ports), ...hostReachNotes(ports)];
   return (
     <Menu
       opened
@@ -106,7 +109,7 @@ function Choices({ ports, onClose }: Pick<ReachMenuProps, 'ports'> & { onClose()
       </Menu.Target>
       {/* The keys of the menu must not also move through the table around it. */}
       <Menu.Dropdown className={styles.reachChoices} onKeyDown={(event) => event.stopPropagation()}>
-        {reachChoices(ports, listed.map(portOfEntry)).map(({ entry, reach, admitted, actions }) => {
+        {reachChoices(ports, privatePorts.map(portOfEntry), publicPorts).map(({ entry, reach, admitted, actions }) => {
           const heading = say(msg`Port ${entry}: ${reachText(reach, admitted)}`);
           return (
             // biome-ignore lint/a11y/useSemanticElements: a menu may contain groups, but no fieldset

@@ -1,8 +1,10 @@
 /** Sentences for edits of settings and services. */
 import { groupBy } from '../../group-by.js';
-import { type Message, msg, type Text } from '../../text/index.js';
+import { firstOf, type Message, msg, type Text } from '../../text/index.js';
 import type { PendingChange } from '../../topology/pending-changes.js';
+import { openPortsOf } from '../../topology/public-ports.js';
 import type { Topology } from '../../topology/types.js';
+import { subtractPorts } from '../../values/index.js';
 import { aboutAgents } from './steps.js';
 import type { Purpose } from './types.js';
 
@@ -14,8 +16,20 @@ const SWITCHES: Partial<Record<keyof Topology, readonly [on: Message, off: Messa
   prometheus: [msg`Turn on metrics for Prometheus`, msg`Turn off metrics for Prometheus`],
 };
 
+function publicPortsText(before: Topology, after: Topology): Message {
+  const [had, has] = [openPortsOf(before), openPortsOf(after)];
+  const [opened, closed] = [subtractPorts(has, had), subtractPorts(had, has)];
+  if (opened.length > 0 && closed.length > 0)
+    return msg`Open port ${firstOf(opened)} to the internet, and close ${firstOf(closed)}`;
+  if (opened.length > 0) return msg`Open port ${firstOf(opened)} to the internet`;
+  return closed.length > 0
+    ? msg`Close port ${firstOf(closed)} to the internet`
+    : msg`Keep labeled ports closed to the internet`;
+}
+
 export function settingText(key: keyof Topology, label: Message, before: Topology, after: Topology): Message {
   if (key === 'workdir') return msg`Move the working directory to ${after.workdir}`;
+  if (key === 'publicPorts') return publicPortsText(before, after);
   const switched = Boolean(before[key]) === Boolean(after[key]) ? undefined : SWITCHES[key];
   return switched?.[after[key] ? 0 : 1] ?? msg`Change the setting “${label}”`;
 }

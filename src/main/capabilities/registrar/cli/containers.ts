@@ -10,6 +10,7 @@ import { remarksOf } from '../../../../shared/capabilities/registrar/live/remark
 import { stateText } from '../../../../shared/capabilities/registrar/live/state-text.js';
 import { isFailure, workloadsIn, worstOf } from '../../../../shared/capabilities/registrar/live/workloads.js';
 import { RaftyardError } from '../../../../shared/errors.js';
+import { levelOf } from '../../../../shared/probes/reach.js';
 import { reachText } from '../../../../shared/probes/reach-text.js';
 import { commandLine } from '../../../../shared/shell/quote.js';
 import { msg } from '../../../../shared/text/index.js';
@@ -37,7 +38,7 @@ function rowsOf(container: ListedContainer, { say }: Style): (readonly string[])
   const outcomes = [
     ...services.map((service) => {
       const workload = workloads.find(({ instance }) => instance === service.id) ?? worstOf(workloads);
-      const reach = service.reach === undefined ? '' : `; ${say(reachText(service.reach, service.admitted))}`;
+      const reach = service.reach === undefined ? '' : `; ${say(reachText(levelOf(service), service.admitted))}`;
       return `${service.name} → ${endpoint(service.address, service.port)}: ${say(stateText(workload)).toLowerCase()}${reach}`;
     }),
     ...portLines(container).map((one) => say(msg`port ${one.name}: ${reachText(one.reach, one.admitted)}`)),

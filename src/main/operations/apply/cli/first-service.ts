@@ -24,5 +24,5 @@ export function firstServiceLines(topology: Topology, plan: Plan, facts: Facts, 
   const steps = setsUpDiscovery(topology, plan)
     ? firstService(topology, optInHostsOf(plan), freeExamplePort(facts))
     : [];
-  return steps.flatMap(({ title, command }) => ['', style.say(title), `  ${command}`]);
+  return steps.flatMap(({ title, command }) => ['', style.say(title), ...(command === undefined ? [] : [`  ${command}`])]);
 }

@@ -1,7 +1,7 @@
 /** The first service that a user is shown: a container that registers itself, and a request to it by name. */
 
 /** The host's port. An A record carries no port, so the request has to name it. */
-const PORT = 8080;
+export const EXAMPLE_PORT = 8080;
 
 export const EXAMPLE_NAME = 'hello';
 
@@ -22,7 +22,7 @@ export interface ContainerExample {
  *   of a real service.
  * @param resolver the address that the requesting container has to name
  */
-export function containerExample(name = EXAMPLE_NAME, resolver?: string, port = PORT): ContainerExample {
+export function containerExample(name = EXAMPLE_NAME, resolver?: string, port = EXAMPLE_PORT): ContainerExample {
   const labels = [`SERVICE_NAME=${name}`, 'SERVICE_CHECK_HTTP=/'];
   const url = `http://${name}.service.consul:${port}`;
   return {

@@ -6,12 +6,22 @@ import { type Message, msg } from '../../../text/message.js';
 import { isForAllContainers } from '../../../topology/container-dns.js';
 import { allNodes } from '../../../topology/create.js';
 import { hasDiscovery } from '../../../topology/discovery.js';
+import { portOfEntry } from '../../../topology/private-ports.js';
 import type { Topology } from '../../../topology/types.js';
-import { containerExample } from './example.js';
+import { coversPort } from '../../../values/index.js';
+import { containerExample, EXAMPLE_PORT } from './example.js';
 
 export interface CommandToTry {
   readonly title: Message;
-  readonly command: string;
+  /** Absent for an explanation. */
+  readonly command?: string;
+}
+
+/** On a rented server, a newcomer's next step is to open the port in a browser. */
+function whyClosed({ publicPorts = [], privatePorts = [] }: Topology, port: number): CommandToTry[] {
+  if (coversPort([...publicPorts, ...privatePorts.map(portOfEntry)], port)) return [];
+  const title = msg`A browser on the internet cannot open port ${String(port)}, because a labeled container’s ports accept only the cluster and private addresses. To open it, add it to publicPorts in the document, and apply that.`;
+  return [{ title }];
 }
 
 /**
@@ -21,7 +31,7 @@ export interface CommandToTry {
 export function firstService(
   topology: Topology,
   optInHosts?: readonly { readonly host: string; readonly address: string }[],
-  port?: number,
+  port = EXAMPLE_PORT,
 ): CommandToTry[] {
   if (!hasDiscovery(topology) || topology.registerContainers?.services !== undefined) return [];
   const { run, request } = containerExample(undefined, undefined, port);
@@ -37,5 +47,6 @@ export function firstService(
     { title: msg`Start a service on any host:`, command: run },
     ...(optInHosts?.length === allNodes(topology).length ? [] : [{ title, command: request }]),
     ...optedIn,
+    ...whyClosed(topology, port),
   ];
 }

@@ -1,12 +1,13 @@
 /** The ports of a container as `raftyard containers` and the window show them. Pure. */
 import { groupBy } from '../../../group-by.js';
-import type { PortReach } from '../../../probes/reach.js';
+import { type Level, levelOf } from '../../../probes/reach.js';
 import { containerReachNotes, hostReachNotes } from '../../../probes/reach-text.js';
 import { type Message, msg } from '../../../text/index.js';
 import { coversPort, portEntries } from '../../../values/index.js';
 import type { HostContainers, ListedContainer, ListedPort } from './containers.js';
 
-export interface PortLine extends Pick<PortReach, 'reach'> {
+export interface PortLine {
+  readonly reach: Level;
   /** Such as `6379/tcp` or `10000-10100/udp`. */
   readonly name: string;
   readonly admitted: readonly string[] | undefined;
@@ -18,15 +19,15 @@ export function portLines({ ports = [], services }: ListedContainer): PortLine[]
   const others = ports.filter(
     ({ port }) => !services.some((one) => one.port === port && one.reach !== undefined),
   );
-  const alike = groupBy(others, ({ protocol, reach, admitted, openPorts }) =>
-    [protocol, reach, admitted, openPorts.length].join(' '),
+  const alike = groupBy(others, (one) =>
+    [one.protocol, levelOf(one), one.admitted, one.openPorts.length].join(' '),
   );
   return [...alike.values()]
     .flatMap((same) => {
-      const [{ protocol, reach, admitted }] = same;
+      const [{ protocol, admitted }] = same;
       return portEntries(same.map(({ port }) => port)).map((entry) => ({
         name: `${entry}/${protocol}`,
-        reach,
+        reach: levelOf(same[0]),
         admitted,
         ports: same.filter(({ port }) => coversPort([entry], port)),
       }));

@@ -1,4 +1,4 @@
-import { CircleHelp, Globe, Lock } from 'lucide-react';
+import { CircleHelp, Globe, Lock, Shield } from 'lucide-react';
 import type { MouseEvent } from 'react';
 import type { Crash } from '../../../../../shared/capabilities/registrar/live/crashes.js';
 import { msg } from '../../../../../shared/text/index.js';
@@ -66,7 +66,7 @@ function CardRow({ row, host }: { readonly row: Row; readonly host: string | und
   );
 }
 
-const ICONS = { private: Lock, open: Globe, unknown: CircleHelp };
+const ICONS = { private: Lock, internal: Shield, open: Globe, unknown: CircleHelp };
 
 function Exposure({ reach }: { readonly reach: RowReach }) {
   const say = useSay();

@@ -15,7 +15,7 @@ import { groupBy } from '../../../../../shared/group-by.js';
 import type { LiveState } from '../../../../../shared/live/index.js';
 import { serviceAddress } from '../../../../../shared/live/service-address.js';
 import { oncePer } from '../../../../../shared/memo.js';
-import type { Reach } from '../../../../../shared/probes/reach.js';
+import type { Level } from '../../../../../shared/probes/reach.js';
 import { isOpenReach, widestReach } from '../../../../../shared/probes/reach-summary.js';
 import type { Message } from '../../../../../shared/text/index.js';
 import { LIST } from '../layout.js';
@@ -23,7 +23,7 @@ import { LIST } from '../layout.js';
 const MAX_ROWS = 5;
 
 export interface RowReach {
-  readonly reach: Reach;
+  readonly reach: Level;
   readonly admitted: readonly string[];
   /** It is open to the internet, and no mute accepts that. */
   readonly isReported: boolean;
@@ -76,7 +76,7 @@ function reachOf(replicas: readonly Workload[], context: ListContext): RowReach 
     reach === 'internet' &&
     (liveState?.problems ?? []).some(
       (one) =>
-        one.code === 'service-public' &&
+        (one.code === 'service-public' || one.code === 'port-not-closed') &&
         one.datacenter === datacenter &&
         one.node === node &&
         replicas.some(({ name, container }) => one.service === name || one.service === container),

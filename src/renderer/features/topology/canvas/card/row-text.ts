@@ -1,7 +1,7 @@
 /** The words and colors of a card's rows. Pure. */
 
 import { isFailure, isWarning } from '../../../../../shared/capabilities/registrar/live/workloads.js';
-import type { Reach } from '../../../../../shared/probes/reach.js';
+import type { Level } from '../../../../../shared/probes/reach.js';
 import { reachText } from '../../../../../shared/probes/reach-text.js';
 import { type Message, msg } from '../../../../../shared/text/index.js';
 import type { Say } from '../../../../i18n/index.js';
@@ -14,20 +14,21 @@ export function rowState({ stateText, affected, replicas }: Row, say: Say): stri
   return affected === replicas ? word : `${word} ${affected}/${replicas}`;
 }
 
-export type Exposure = 'private' | 'open' | 'unknown';
+export type Exposure = 'private' | 'internal' | 'open' | 'unknown';
 
-export const EXPOSURES: Readonly<Record<Reach, Exposure>> = {
+export const EXPOSURES: Readonly<Record<Level, Exposure>> = {
   host: 'private',
   cluster: 'private',
   addresses: 'private',
   networks: 'private',
+  internal: 'internal',
   firewall: 'open',
   network: 'open',
   internet: 'open',
   unknown: 'unknown',
 };
 
-const EXPOSURE_WORDS = { private: msg`private`, open: msg`open{#port}`, unknown: msg`unknown` };
+const EXPOSURE_WORDS = { private: msg`private`, internal: msg`internal`, open: msg`open{#port}`, unknown: msg`unknown` };
 
 /** Returns a reach in one word. The number counts the outside addresses and networks that are admitted: `private +1`. */
 export function exposureText({ reach, admitted }: RowReach, say: Say): string {
