@@ -8,6 +8,7 @@ import { type Entrance, type HostExposure, NO_MEMBERS, reachOf } from '../../sha
 import { visibleIn } from '../../shared/reading.js';
 import { SEARCH_PATH } from '../../shared/shell/quote.js';
 import { msg } from '../../shared/text/index.js';
+import type { Topology } from '../../shared/topology/types.js';
 import { isGuestInterface, isIpAddress, isLoopback, sameAddress } from '../../shared/values/index.js';
 import { LINES_FUNCTION, sections } from '../host/script-sections.js';
 import type { HostConnection } from '../host/types.js';
@@ -19,6 +20,7 @@ import {
   listeningPortsOf,
   publishedPortsOf,
 } from './entrances.js';
+import { HOST_TIME_SCRIPT, labelMarker } from './labeled-entrances.js';
 import { MASQUERADE_SCRIPT, parseMasquerade } from './masquerade.js';
 import { ADDRESSES_SCRIPT, LISTENERS_SCRIPT, parseAddresses, parseListeners } from './network.js';
 import { namedBridges, readFiltering } from './own-host.js';
@@ -33,6 +35,7 @@ const SCRIPT = `${SEARCH_PATH}
 ${LINES_FUNCTION}${ADDRESSES_SCRIPT}
 (${LISTENERS_SCRIPT})
 ${ENTRANCES_SCRIPT}
+${HOST_TIME_SCRIPT}
 found=$(${PRIVATE_PORTS_SCRIPT})
 printf '%s\\ndone=yes\\n' "$found"
 case $found in private-unread*) echo file=unreadable ;; esac
@@ -47,6 +50,7 @@ const publishesOnLoopback = (container: Docker.ContainerInspectInfo): boolean =>
   publishedPortsOf(container).some(({ entrances }) => entrances.some(({ address }) => isLoopback(address)));
 
 export interface ExposureRequest {
+  readonly topology: Pick<Topology, 'registerContainers'>;
   /** Those of the applications. Raftyard's own are left out. */
   readonly containers: readonly Docker.ContainerInspectInfo[];
   /** Raftyard's own. Only their published ports are read. */
@@ -70,7 +74,7 @@ export interface Exposure {
 export async function readExposure(
   connection: HostConnection,
   run: RunScript,
-  { containers, own = [], services, asMember = false }: ExposureRequest,
+  { topology, containers, own = [], services, asMember = false }: ExposureRequest,
 ): Promise<Exposure> {
   const docker = await connection.docker();
   const onHost = containers.filter(isOnHostNetwork);
@@ -91,10 +95,11 @@ export async function readExposure(
     [connection.host.advertise, ...addresses].some((hostAddress) => sameAddress(hostAddress, address));
   const publishers = [...containers, ...own];
   const shielded = await readShielded(connection, run, publishers.filter(publishesOnLoopback), networks);
+  const withLabels = labelMarker(containers, topology, all);
   const published = new Map(
     publishers.map((container) => [
       container.Id,
-      publishedPortsOf(container, networks, all, shielded.has(container.Id)),
+      publishedPortsOf(container, networks, all, shielded.has(container.Id)).map(withLabels),
     ]),
   );
   const ports = new Map([

@@ -35,6 +35,10 @@ export const FAULT_CODES = {
   ...LOAD_FAULTS,
   ...SERVICE_CODES,
   ...PATH_FAULTS,
+  'port-not-closed': entry(
+    msg`A labeled container’s port is open to the internet`,
+    msg`Apply the document. If the port should be public, add it to publicPorts.`,
+  ),
   'snapshots-stopped': entry(
     msg`No daily snapshot has been saved for a week`,
     msg`Save a snapshot, and check the timers on the servers’ hosts.`,

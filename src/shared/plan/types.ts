@@ -418,8 +418,16 @@ export interface PlanIssue {
   readonly anyName?: true;
   /** For `at-next-re-creation`: the difference does no harm until then. */
   readonly harmless?: true;
+  /** For `public-ports-needed` and `labeled-ports-close`: the ports that close. */
+  readonly ports?: readonly PortInUse[];
   /** What the issue announces will stop working on `node`, or without one on every node. The run does not stop for it. */
   readonly affects?: Affected;
+}
+
+export interface PortInUse {
+  /** A port or a range, as `publicPorts` has it. */
+  readonly entry: string;
+  readonly containers: readonly string[];
 }
 
 export interface Affected {

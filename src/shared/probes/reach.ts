@@ -71,6 +71,10 @@ export interface Entrance {
   readonly choices?: readonly string[] | undefined;
   /** It uses SCTP, and private ports cover only TCP and UDP. */
   readonly isUnfiltered?: boolean;
+  /** Present if a labeled container publishes it for a service. `starting`: the guard may not have heard of it yet. */
+  readonly labeled?: 'starting' | 'running';
+  /** The rules of labeled ports close it. */
+  readonly isClosed?: boolean;
   /** Its container's addresses on macvlan and ipvlan networks, whose packets pass no rule of the host. */
   readonly direct?: readonly { readonly network: string; readonly address: string }[];
 }
@@ -172,10 +176,10 @@ function reachOfEntrance(entrance: Entrance, host: HostExposure, members: Member
   if (host.rules === undefined) return { reach: 'unknown', openPorts: [] };
   const rules = host.rules.find(({ ports }) => coversAll(ports, entrance));
   if (rules !== undefined) return privateReach(entrance, rules, members);
-  const reach = openReach(entrance, host);
+  const reach = reachAt(entrance.isClosed ? 'internal' : openReach(entrance, host));
   return entrance.choices === undefined
-    ? { reach, openPorts: [entrance.port] }
-    : { reach, openPorts: [], chosenPorts: [entrance.port] };
+    ? { ...reach, openPorts: [entrance.port] }
+    : { ...reach, openPorts: [], chosenPorts: [entrance.port] };
 }
 
 const directReach = ({ direct = [] }: Entrance): PortReach[] =>
@@ -205,6 +209,7 @@ export function reachOf(
   return {
     ...reachAt(widest === undefined || (has('unknown') && widest !== 'internet') ? 'unknown' : widest),
     openPorts: joined((one) => one.openPorts) ?? [],
+    ...(entrances.some(({ labeled }) => labeled !== undefined) && { labeled: true }),
     ...defined({
       chosenPorts: joined((one) => one.chosenPorts),
       admitted: joined((one) => one.admitted),

@@ -271,7 +271,7 @@ export async function readHosts(
           if (isWanted !== undefined)
             return { listing: { ...place, ...found }, inspected, exposure: undefined };
           const [exposure, containers] = await Promise.all([
-            exposureOf(connection, found.containers, inspected),
+            exposureOf(topology, connection, found.containers, inspected),
             withDigests(connection, found.containers),
           ]);
           return { listing: { ...place, ...found, containers }, inspected, exposure };

@@ -33,12 +33,14 @@ const UNKNOWN: PortReach = { reach: 'unknown', openPorts: [] };
 
 /** Returns undefined if the read fails. @throws RaftyardError cancelled */
 export async function exposureOf(
+  topology: Topology,
   connection: HostConnection,
   containers: readonly ListedContainer[],
   inspected: readonly ContainerInspectInfo[],
 ): Promise<Exposure | undefined> {
   const own = new Set(containers.flatMap((one) => (one.own ? one.id : [])));
   const read = readExposure(connection, scriptRunner(connection), {
+    topology,
     containers: inspected.filter(({ Id }) => !own.has(Id)),
     own: inspected.filter(({ Id }) => own.has(Id)),
     services: containers.flatMap(({ services }) => services),
@@ -95,7 +97,9 @@ export async function withReach(
   const readsOthers = members.length > hosts.length && hosts.some(hasPrivatePort);
   for (const [host, exposure] of read) if (exposure !== undefined) recent.note(host, exposure.member);
   const readOther = async (host: Host): Promise<MemberFacts | undefined> =>
-    visibleIn(await attempt(withHost(host, context, (connection) => exposureOf(connection, [], []))))?.member;
+    visibleIn(
+      await attempt(withHost(host, context, (connection) => exposureOf(topology, connection, [], []))),
+    )?.member;
   const facts = await new PQueue({ concurrency: HOSTS_AT_ONCE }).addAll(
     members.map((host) => async () => ({
       host,

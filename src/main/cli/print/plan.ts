@@ -105,7 +105,12 @@ export function issueLines(issues: readonly ShownIssue[], style: Style, verbose 
       const place = where === undefined ? '' : `${style.say(msg`${where}`)}: `;
       return [
         `${style(...ISSUE[severity])} ${code}${loss === undefined ? '' : ` [${style.say(loss)}]`}: ${place}${text}`,
-        ...(hint === undefined ? [] : [`    ${style.say(hint)}`]),
+        ...(hint === undefined
+          ? []
+          : style
+              .say(hint)
+              .split('\n')
+              .map((line) => `    ${line}`)),
       ];
     });
     return [...lines, ...similarLines(similar, style)];

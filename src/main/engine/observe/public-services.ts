@@ -4,11 +4,12 @@ import type Docker from 'dockerode';
 import { cleanField } from '../../../shared/clean.js';
 import { OWN_LABELS } from '../../../shared/desired/own-containers.js';
 import type { HostSurvey, PublicService } from '../../../shared/live/survey.js';
-import { NO_MEMBERS, reachOf } from '../../../shared/probes/reach.js';
+import { type Entrance, type HostExposure, NO_MEMBERS, reachOf } from '../../../shared/probes/reach.js';
 import { complete, type Listed, partial, unavailable } from '../../../shared/reading.js';
 import { msg } from '../../../shared/text/index.js';
+import { WEB_PORTS } from '../../../shared/topology/public-ports.js';
 import { defined } from '../../../shared/values/defined.js';
-import { CONSUL_ENTRY, portEntries } from '../../../shared/values/index.js';
+import { CONSUL_ENTRY, coversPort, portEntries } from '../../../shared/values/index.js';
 import { isMuted } from '../../../shared/values/muted.js';
 import { orNull } from '../../host/docker/errors.js';
 import { nameOf } from '../../host/docker/name.js';
@@ -39,13 +40,25 @@ async function inspectWithPorts(
     Names.includes(`/${agent}`) || OWN_LABELS.some((label) => label in (Labels ?? {}));
   const publishes = ({ Ports }: Docker.ContainerInfo): boolean =>
     (Ports ?? []).some(({ PublicPort }) => PublicPort > 0);
-  const listens = ({ HostConfig, State }: Docker.ContainerInfo): boolean =>
-    HostConfig?.NetworkMode === 'host' && State === 'running';
+  const usesOtherNetwork = ({ HostConfig, State }: Docker.ContainerInfo): boolean =>
+    /^(host$|container:)/.test(HostConfig?.NetworkMode ?? '') && State === 'running';
   const [containers, own] = await Promise.all([
-    inspect(listed.filter((one) => !isOwn(one) && (publishes(one) || listens(one)))),
+    inspect(listed.filter((one) => !isOwn(one) && (publishes(one) || usesOtherNetwork(one)))),
     inspect(listed.filter((one) => isOwn(one) && publishes(one))),
   ]);
   return { containers, own };
+}
+
+/** Returns the ports that a label should have closed by now, and that the internet reaches. */
+function unclosedAmong(
+  entrances: readonly Entrance[],
+  host: HostExposure,
+  open: readonly string[],
+): string[] {
+  const isOpenOnHost = (entrance: Entrance): boolean =>
+    reachOf([{ ...entrance, direct: [] }], host, NO_MEMBERS)?.reach === 'internet';
+  const due = entrances.filter(({ labeled, port }) => labeled === 'running' && !coversPort(open, port));
+  return portEntries(due.filter(isOpenOnHost).map(({ port }) => port));
 }
 
 /**
@@ -57,25 +70,31 @@ export function openIn(
   services: readonly string[],
   containers: readonly Pick<Docker.ContainerInspectInfo, 'Id' | 'Name'>[],
   isMutedName: (name: string) => boolean,
+  publicPorts: readonly string[] = [],
 ): Listed<PublicService[]> {
-  const reachAt = (entrances: Exposure['services'][number] = []) =>
-    reachOf(entrances, exposure.host, NO_MEMBERS);
   const ofServices = new Set(exposure.services.flat().map(({ port }) => port));
   const all = [
-    ...services.map((service, index) => ({ service, found: [reachAt(exposure.services[index])] })),
+    ...services.map((service, index) => ({ service, sockets: [exposure.services[index] ?? []] })),
     ...containers.map((one) => ({
       service: cleanField(nameOf(one), 256),
-      found: exposure.ports
+      sockets: exposure.ports
         .get(one.Id)
-        ?.flatMap(({ port, entrances }) => (ofServices.has(port) ? [] : reachAt(entrances))),
+        ?.flatMap(({ port, entrances }) => (ofServices.has(port) ? [] : [entrances])),
     })),
-  ];
-  const open = all.flatMap(({ service, found = [] }, index): PublicService[] => {
+  ].map((one) => ({ ...one, found: one.sockets?.map((some) => reachOf(some, exposure.host, NO_MEMBERS)) }));
+  const open = all.flatMap(({ service, sockets = [], found = [] }, index): PublicService[] => {
+    const labeled = sockets.flat().flatMap((one) => (one.labeled === undefined ? [] : one.port));
+    // The document opens a public port on purpose, and a labeled one is closed or else a problem.
+    const isWorthNoting = (port: number): boolean =>
+      !coversPort(publicPorts, port) && (!labeled.includes(port) || coversPort(WEB_PORTS, port));
     const entrances = found.flatMap((one) => (one?.reach === 'internet' ? one : []));
-    const ports = portEntries(entrances.flatMap(({ openPorts }) => openPorts));
-    const chosen = portEntries(entrances.flatMap(({ chosenPorts = [] }) => chosenPorts));
+    const ports = portEntries(entrances.flatMap(({ openPorts }) => openPorts).filter(isWorthNoting));
+    const chosen = portEntries(
+      entrances.flatMap(({ chosenPorts = [] }) => chosenPorts).filter(isWorthNoting),
+    );
     const networks = [...new Set(entrances.flatMap(({ directNetworks = [] }) => directNetworks))];
-    if (ports.length + chosen.length + networks.length === 0) return [];
+    const unclosed = unclosedAmong(sockets.flat(), exposure.host, [...WEB_PORTS, ...publicPorts]);
+    if (ports.length + chosen.length + networks.length + unclosed.length === 0) return [];
     return [
       {
         service,
@@ -83,6 +102,7 @@ export function openIn(
         ...defined({
           chosen: chosen.length > 0 ? chosen : undefined,
           networks: networks.length > 0 ? networks : undefined,
+          unclosed: unclosed.length > 0 ? unclosed : undefined,
         }),
         muted: isMutedName(service),
       },
@@ -116,7 +136,11 @@ export async function readPublicServices(
   const { containers } = inspected.value;
   if (services.length + containers.length === 0) return complete([]);
   const read = await observer.on(host, signal, (connection) =>
-    readExposure(connection, scriptRunner(connection, readsAsRoot), { ...inspected.value, services }),
+    readExposure(connection, scriptRunner(connection, readsAsRoot), {
+      ...inspected.value,
+      topology,
+      services,
+    }),
   );
   if (read.state !== 'complete') return unavailable(read.gap);
   return openIn(
@@ -124,5 +148,6 @@ export async function readPublicServices(
     services.map(({ name }) => name),
     containers,
     (service) => isMuted(topology.mute, { code: 'service-public', datacenter, node, host, service }),
+    topology.publicPorts,
   );
 }

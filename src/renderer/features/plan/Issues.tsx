@@ -20,6 +20,7 @@ import { useSentence } from '../../ui/problem-text.js';
 import { SimilarFindings } from '../../ui/SimilarFindings.js';
 import { withCode } from '../../ui/with-code.js';
 import { issueGroups } from './issue-groups.js';
+import { PortChoices } from './PortChoices.js';
 import styles from './plan.module.css';
 import { SettingButtons } from './SettingButtons.js';
 import { limitWithout, withStoppedDocker } from './without-hosts.js';
@@ -127,11 +128,16 @@ const SEVERITY_LABELS = {
   note: msg`Note`,
 };
 
+const portsToChoose = ({ code, ports }: PlanIssue) =>
+  code === 'public-ports-needed' && ports?.length !== 0 ? ports : undefined;
+
 function IssueRow({ issue, others, children }: IssueProps & { readonly children: ReactNode }) {
   const say = useSay();
   const sentence = useSentence();
   const Icon = ICON[issue.severity];
-  const { hint } = issue;
+  // The choice replaces the lines that the hint offers to copy.
+  const choices = useRun(({ view }) => (view?.operation === 'apply' ? portsToChoose(issue) : undefined));
+  const hint = choices === undefined ? issue.hint : undefined;
   const { statements, similar } = statementsOf([issue, ...others]);
   return (
     <li className={styles.issue} data-severity={issue.severity} data-testid={`issue-${issue.code}`}>
@@ -147,6 +153,7 @@ function IssueRow({ issue, others, children }: IssueProps & { readonly children:
           </p>
         ))}
         {hint !== undefined && <p className="muted">{withCode(say(hint))}</p>}
+        {choices !== undefined && <PortChoices ports={choices} />}
         <SimilarFindings others={similar} />
         {children}
       </div>

@@ -16,6 +16,7 @@ import {
 } from '../../values/index.js';
 import { NOT_TRIED, OUTSIDE } from './dns.js';
 import type { HostSetup, Instance, Outcome } from './evidence.js';
+import { closedByLabel } from './labeled-port.js';
 import {
   containerOf,
   covers,
@@ -170,7 +171,7 @@ function failure(net: Network, from: Space, instance: Instance, to: Place, { res
   const ofAddress =
     withoutIpv6(from, to) ??
     withoutWanAddress(net, from, home, to) ??
-    (result === 'silent' ? keptPrivate(net, from, home, to) : undefined);
+    (result === 'silent' ? (keptPrivate(net, from, home, to) ?? closedByLabel(from, home, to)) : undefined);
   if (ofAddress !== undefined) return ofAddress;
   const isElsewhere = from.space !== undefined && end?.host !== from.host;
   if (isElsewhere && net.try({ host: from.host }, to)?.result === 'open')

@@ -89,6 +89,11 @@ const host = z.object({
   /** The iptables rules that drop or reject. */
   denials: list(z.object({ text: line }), MANY),
   privatePorts: privatePorts.exactOptional(),
+  /** The rules of labeled ports, for each cluster that closes some. */
+  labeledPorts: list(
+    z.object({ closed: list(z.object({ port: number, protocol }), MANY), admitted: names }),
+    100,
+  ).exactOptional(),
   /** The address that its containers' packets have on the way to each network, the narrowest network first. */
   containerSources: list(z.object({ network: name, address: name }), MANY).exactOptional(),
   /** The name servers that Docker gives to new containers; empty if it takes the host's. */

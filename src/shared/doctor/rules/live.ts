@@ -67,6 +67,7 @@ const APART_FROM_DATA: ReadonlySet<LiveProblemCode | FindingCode> = new Set([
   'disk-read-only',
   'clock-apart',
   'port-open',
+  'port-not-closed',
   'work-unfinished',
 ]);
 

@@ -5,6 +5,7 @@ import { type Message, msg, suggest } from '../../text/index.js';
 import { CONSUL_ENTRY } from '../../values/index.js';
 import { problem } from '../problems.js';
 import type { PublicService } from '../survey.js';
+import type { LiveProblem } from '../types.js';
 import { eachHost, type Rule, rule } from './rule.js';
 
 function messageOf(
@@ -24,7 +25,10 @@ function messageOf(
 
 /** Returns one finding for each service or container of a host. The instances of a service may have several ports. */
 export function publicFindings(host: string, instances: readonly PublicService[]) {
-  return [...groupBy(instances, ({ service }) => service)].map(([service, own]) => {
+  const noted = instances.filter(
+    ({ ports, chosen, networks }) => ports.length > 0 || (chosen ?? networks) !== undefined,
+  );
+  return [...groupBy(noted, ({ service }) => service)].map(([service, own]) => {
     const all = (key: 'ports' | 'chosen' | 'networks'): string[] => [
       ...new Set(own.flatMap((one) => one[key] ?? [])),
     ];
@@ -44,18 +48,37 @@ export function publicFindings(host: string, instances: readonly PublicService[]
   });
 }
 
+/** Returns one problem for each service of a host whose labels have not closed its ports. */
+function unclosedProblems(
+  place: Omit<Parameters<typeof problem>[1], 'service'> & { readonly host: string },
+  instances: readonly PublicService[],
+): LiveProblem[] {
+  const open = instances.filter(({ unclosed }) => unclosed !== undefined);
+  return [...groupBy(open, ({ service }) => service)].map(([service, own]) => {
+    const ports = [...new Set(own.flatMap(({ unclosed = [] }) => unclosed))];
+    return problem(
+      'port-not-closed',
+      { ...place, service },
+      msg`port ${ports} of ${service} should be closed to the internet, but is open on ${place.host}`,
+      msg`Apply the document${suggest('apply')}. If the port stays open, publish it only on a private address. If it should be public, add ${ports} to publicPorts.`,
+    );
+  });
+}
+
 export const PUBLIC_SERVICES_RULE: Rule = rule({
   subject: msg`services on public addresses`,
-  codes: ['service-public'],
+  codes: ['service-public', 'port-not-closed'],
   over: eachHost,
   needs: ({ publicServices }) => publicServices && { publicServices },
   acceptsPartial: true,
-  check: ({ publicServices }, { host, ofNode }) =>
-    publicFindings(
+  check: ({ publicServices }, { host, ofNode }) => [
+    ...unclosedProblems({ ...ofNode, host }, publicServices),
+    ...publicFindings(
       host,
       publicServices.filter(({ muted }) => !muted),
     ).map(({ service, privatePorts, message, hint }) => ({
       ...problem('service-public', { ...ofNode, host, service }, message, hint),
       privatePorts,
     })),
+  ],
 });

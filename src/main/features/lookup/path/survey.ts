@@ -26,7 +26,7 @@ import {
   parseAddresses,
   parseListeners,
 } from '../../../probes/network.js';
-import { PRIVATE_PORTS_SCRIPT, parsePrivatePorts } from '../../../probes/private-ports.js';
+import { PRIVATE_PORTS_SCRIPT, parseLabeledPorts, parsePrivatePorts } from '../../../probes/private-ports.js';
 import { parseResolver } from '../../../probes/resolv-conf.js';
 import { readWorkloads } from '../../../probes/workloads.js';
 import { FORWARDERS, parseRedirects } from './forwarders.js';
@@ -259,6 +259,7 @@ function hostSetup(
     );
   const rules = all.get('rule') ?? [];
   const privatePorts = parsePrivatePorts(all) ?? [];
+  const labeledPorts = parseLabeledPorts(all) ?? [];
   const daemon = /"dns"\s*:\s*\[([^\]]*)\]/.exec((all.get('daemon') ?? []).join(' '))?.[1] ?? '';
   const flags = [...(all.get('dockerd') ?? []).join(' ').matchAll(/--dns[= ](\S+)/g)].map(
     ([, address = '']) => address,
@@ -284,6 +285,7 @@ function hostSetup(
       .filter((rule) => /-j (DROP|REJECT)/.test(rule) && !rule.includes('DOCKER-ISOLATION'))
       .map((text) => ({ text })),
     ...(privatePorts.length > 0 && { privatePorts }),
+    ...(labeledPorts.length > 0 && { labeledPorts }),
     containerSources: containerSources(all),
     dockerDns: [...daemon.split(/[\s",]+/), ...flags].filter(isIpAddress),
     containers: containers.map((info) => ({

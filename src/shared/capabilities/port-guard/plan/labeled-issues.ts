@@ -1,0 +1,161 @@
+/** Issues about the ports in use that a plan closes or opens to the internet, for all hosts together. Pure. */
+
+import { groupBy } from '../../../group-by.js';
+import type { Draft } from '../../../plan/draft.js';
+import type { PlanIssue, PortInUse } from '../../../plan/types.js';
+import { joinReasons, type Message, msg, nameList } from '../../../text/index.js';
+import { coversPort, portEntries, subtractPorts } from '../../../values/index.js';
+import type { PlannedHost } from '../../contract/plan.js';
+import { closesPort, labeledOn, lastLabeledRules } from './labeled-rules.js';
+import { installedOn } from './private-rules.js';
+
+/** A labeled container's port whose reach changes. */
+interface Use {
+  readonly host: string;
+  readonly container: string;
+  readonly port: number;
+}
+
+interface HostChange {
+  readonly host: string;
+  /** The host has closed no labeled port before. */
+  readonly isFirst: boolean;
+  /** It closes ports that were open, and its containers could not be read. */
+  readonly closesUnknown: boolean;
+  readonly wasPublic: readonly string[];
+  readonly closing: readonly Use[];
+  readonly opening: readonly Use[];
+}
+
+/** Returns nothing for a host that will close no labeled ports. */
+function changeOn(input: PlannedHost): HostChange[] {
+  const { node, facts } = input;
+  const [before, after] = [labeledOn(facts), lastLabeledRules(input)];
+  if (after === undefined) return [];
+  const { host } = node;
+  const published = facts.containerApi?.labeled?.published;
+  // A private port has issues of its own.
+  const privatePorts = [...(node.privatePorts?.ports ?? []), ...(installedOn(facts)?.ports ?? [])];
+  const uses = (published ?? [])
+    .flatMap(({ container, ports }) =>
+      [...new Set(ports.map(({ port }) => port))].map((port) => ({ host, container, port })),
+    )
+    .filter(({ port }) => !coversPort(privatePorts, port));
+  const isFirst = before === undefined || before.kept !== undefined;
+  const wasPublic = before?.publicPorts ?? [];
+  const closesAny = isFirst || subtractPorts(wasPublic, after.publicPorts).length > 0;
+  return [
+    {
+      host,
+      isFirst,
+      closesUnknown: closesAny && published === undefined,
+      wasPublic,
+      closing: uses.filter(({ port }) => closesPort(after, port) && !closesPort(before, port)),
+      opening: uses.filter(({ port }) => closesPort(before, port) && !closesPort(after, port)),
+    },
+  ];
+}
+
+const entriesOf = (uses: readonly Use[]): string[] => portEntries(uses.map(({ port }) => port));
+
+const scopeOf = (uses: readonly Use[]): string[] =>
+  uses.map(({ host, container, port }) => `${host} ${container} ${port}`);
+
+/** Names each container with its ports and hosts, such as `site (8080) on web1, web2`. */
+function usersText(uses: readonly Use[]) {
+  const onHosts = [...groupBy(uses, ({ host, container }) => `${host} ${container}`).values()].map((own) => ({
+    host: own[0].host,
+    user: `${own[0].container} (${entriesOf(own).join(', ')})`,
+  }));
+  return joinReasons(
+    [...groupBy(onHosts, ({ user }) => user)].map(
+      ([user, places]) => msg`${user} on ${nameList(places.map(({ host }) => host))}`,
+    ),
+  );
+}
+
+const portsInUse = (uses: readonly Use[]): PortInUse[] =>
+  entriesOf(uses).map((entry) => ({
+    entry,
+    containers: [
+      ...new Set(uses.flatMap(({ port, container }) => (coversPort([entry], port) ? container : []))),
+    ],
+  }));
+
+function closingText(uses: readonly Use[], unread: readonly string[]): Message {
+  const known = msg`These ports of labeled containers close to the internet: ${usersText(uses)}`;
+  if (unread.length === 0) return known;
+  const unknown = msg`The containers of ${nameList(unread)} could not be read, so it is unknown which ports close there`;
+  return uses.length === 0 ? unknown : msg`${known}. ${unknown}`;
+}
+
+const line = (entries: readonly string[]): string => `publicPorts: [${entries.join(', ')}]`;
+
+function choiceHint(uses: readonly Use[], wasPublic: readonly string[]): Message {
+  if (uses.length === 0)
+    return msg`Add ${line(wasPublic)} to the document, and list in it the ports that visitors use.`;
+  const keepsOpen = [...wasPublic, ...subtractPorts(entriesOf(uses), wasPublic)];
+  return msg`Add one of these lines to the document, or list only the ports that visitors use:
+${line(keepsOpen)}  # keeps them open, as today
+${line([])}  # only the cluster and private addresses reach them`;
+}
+
+/** @param unreachable the hosts that this plan leaves as they are */
+function closingIssue(
+  { topology }: Draft,
+  changes: readonly HostChange[],
+  unreachable: readonly string[],
+): PlanIssue | undefined {
+  const affected = changes.filter(({ closing, closesUnknown }) => closing.length > 0 || closesUnknown);
+  if (affected.length === 0) return undefined;
+  const uses = affected.flatMap(({ closing }) => closing);
+  const unread = affected.flatMap(({ host, closesUnknown }) => (closesUnknown ? host : []));
+  const ports = portsInUse(uses);
+  if (topology.publicPorts === undefined)
+    return {
+      severity: 'blocker',
+      code: 'public-ports-needed',
+      message: closingText(uses, [...unread, ...unreachable]),
+      hint: choiceHint(uses, [...new Set(changes.flatMap(({ wasPublic }) => wasPublic))]),
+      ports,
+    };
+  // Whoever wrote the list may not have known this host's containers.
+  const needsConsent = affected.some(({ isFirst }) => isFirst);
+  return {
+    severity: needsConsent ? 'confirm' : 'warning',
+    code: 'labeled-ports-close',
+    ...(needsConsent && { scope: [...scopeOf(uses), ...unread] }),
+    message: closingText(uses, unread),
+    hint: msg`The cluster and private addresses still reach them. To keep a port open, add it to publicPorts.`,
+    ports,
+  };
+}
+
+function openingIssue(changes: readonly HostChange[]): PlanIssue | undefined {
+  const uses = changes.flatMap(({ opening }) => opening);
+  if (uses.length === 0) return undefined;
+  return {
+    severity: 'confirm',
+    code: 'labeled-ports-open',
+    scope: scopeOf(uses),
+    message: msg`These ports of labeled containers open to the internet: ${usersText(uses)}`,
+    hint: msg`To prevent that, leave them out of publicPorts.`,
+  };
+}
+
+export function labeledPortIssues(draft: Draft): PlanIssue[] {
+  const { nodes, facts: all, membership } = draft;
+  const changes = nodes.flatMap((node) => {
+    const facts = all[node.host];
+    return facts?.reachable === true && facts.docker !== undefined
+      ? changeOn({ node, facts, all, membership, adopted: facts.workdir.state?.adopted === true })
+      : [];
+  });
+  const unreachable = nodes.flatMap(({ host }) => {
+    const facts = all[host];
+    return facts?.reachable === true && facts.docker !== undefined ? [] : host;
+  });
+  return [closingIssue(draft, changes, unreachable), openingIssue(changes)].filter(
+    (issue) => issue !== undefined,
+  );
+}
