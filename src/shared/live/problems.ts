@@ -60,6 +60,7 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'resolver-silent': 'error',
   'resolver-upstream': 'error',
   'forwarding-blocked': 'error',
+  'port-not-closed': 'error',
   'client-failing': 'error',
   'checks-unsynced': 'error',
   'dns-denied': 'warning',

@@ -210,6 +210,7 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'service-public': ({ privatePorts = [] }) => [
     privatePorts.length === 0 ? { kind: 'containers' } : { kind: 'keep-private', entries: privatePorts },
   ],
+  'port-not-closed': () => [PLAN, { kind: 'containers' }],
   'resolver-upstream': (problem) => [PLAN, place(problem)],
   'resolver-silent': (problem) => [PLAN, place(problem)],
   'dns-musl': { manual: msg`Raftyard adds resolvers only if the document has dns.resolver: true.` },

@@ -284,6 +284,8 @@ const publicService = z.object({
   chosen: names.exactOptional(),
   /** The macvlan and ipvlan networks of its container. */
   networks: names.exactOptional(),
+  /** The ports that its labels should have closed. They are in none of the other lists. */
+  unclosed: names.exactOptional(),
   muted: flag,
 });
 export type PublicService = z.output<typeof publicService>;

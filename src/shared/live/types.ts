@@ -219,6 +219,7 @@ export type LiveProblemCode =
   | 'containers-blocked'
   | 'forwarding-blocked'
   | 'service-public'
+  | 'port-not-closed'
   | 'resolver-down'
   | 'resolver-silent'
   | 'resolver-upstream'

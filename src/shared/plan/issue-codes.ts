@@ -16,6 +16,9 @@ export type IssueCode =
   | ErrorCode
   | AdoptionIssueCode
   | PortGuardIssueCode
+  | 'labeled-ports-close'
+  | 'labeled-ports-open'
+  | 'public-ports-needed'
   | DockerInstallIssueCode
   | EffectIssueCode
   | RestartIssueCode

@@ -4,6 +4,7 @@ import type { Topology } from '../../../topology/types.js';
 import { CONSUL_ENTRY } from '../../../values/index.js';
 import type { PlanPart } from '../../contract/plan.js';
 import { containerApiIssues } from './api-issues.js';
+import { labeledPortIssues } from './labeled-issues.js';
 import { admitAddresses, removeGuard } from './leaving.js';
 import { containerApiRules, guardNeed } from './need.js';
 import { finishPortGuard } from './phase.js';
@@ -33,7 +34,10 @@ export const portGuardPlan: PlanPart = {
   },
   admitAddresses,
   beforeAgents: null,
-  phase: (builder, draft, tokens) => finishPortGuard(builder, draft, tokens !== null),
+  phase: (builder, draft, tokens) => {
+    finishPortGuard(builder, draft, tokens !== null);
+    for (const issue of labeledPortIssues(draft)) builder.issue(issue);
+  },
   purposes: null,
   overlappingTokens: null,
   beforeNodeLeaves: null,
