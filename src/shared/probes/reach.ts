@@ -35,10 +35,29 @@ export interface RulesInForce {
 
 /**
  * From the narrowest to the widest. `addresses`: an entry's `from` admits others to this port. `networks`: others are admitted to every private
- * port. `firewall`: the host's firewall decides. `network`: any machine that reaches the host.
+ * port. `internal`: a labeled port, which admits the cluster and private addresses. `firewall`: the host's firewall decides.
+ * `network`: any machine that reaches the host.
  */
-const REACHES = ['host', 'cluster', 'addresses', 'networks', 'firewall', 'network', 'internet'] as const;
-export type Reach = (typeof REACHES)[number] | 'unknown';
+const LEVELS = [
+  'host',
+  'cluster',
+  'addresses',
+  'networks',
+  'internal',
+  'firewall',
+  'network',
+  'internet',
+] as const;
+export type Level = (typeof LEVELS)[number] | 'unknown';
+
+/** JSON reports the level `internal` as `network`, with `closedToInternet`. */
+export type Reach = Exclude<Level, 'internal'>;
+
+export const levelOf = ({ reach = 'unknown', closedToInternet }: Partial<PortReach>): Level =>
+  closedToInternet ? 'internal' : reach;
+
+const reachAt = (level: Level): Pick<PortReach, 'reach' | 'closedToInternet'> =>
+  level === 'internal' ? { reach: 'network', closedToInternet: true } : { reach: level };
 
 /** A socket through which a container or a service accepts connections. */
 export interface Entrance {
@@ -52,6 +71,10 @@ export interface Entrance {
   readonly choices?: readonly string[] | undefined;
   /** It uses SCTP, and private ports cover only TCP and UDP. */
   readonly isUnfiltered?: boolean;
+  /** Present if a labeled container publishes it for a service. `starting`: the guard may not have heard of it yet. */
+  readonly labeled?: 'starting' | 'running';
+  /** The rules of labeled ports close it. */
+  readonly isClosed?: boolean;
   /** Its container's addresses on macvlan and ipvlan networks, whose packets pass no rule of the host. */
   readonly direct?: readonly { readonly network: string; readonly address: string }[];
 }
@@ -84,6 +107,10 @@ export interface HostExposure {
 /** A list that would be empty is absent, except `openPorts`. */
 export interface PortReach {
   readonly reach: Reach;
+  /** Present if a labeled container publishes it for a service, so that `publicPorts` decides whether the internet reaches it. */
+  readonly labeled?: true;
+  /** Present if it accepts only the cluster and private addresses, because its container is labeled. `reach` is then `network`. */
+  readonly closedToInternet?: true;
   /** The fixed ports on the host that are not private, and that `privatePorts` would close. */
   readonly openPorts: readonly number[];
   /** The ports that Docker has chosen, if not all that it could choose are private. It chooses anew at each start. */
@@ -149,10 +176,10 @@ function reachOfEntrance(entrance: Entrance, host: HostExposure, members: Member
   if (host.rules === undefined) return { reach: 'unknown', openPorts: [] };
   const rules = host.rules.find(({ ports }) => coversAll(ports, entrance));
   if (rules !== undefined) return privateReach(entrance, rules, members);
-  const reach = openReach(entrance, host);
+  const reach = reachAt(entrance.isClosed ? 'internal' : openReach(entrance, host));
   return entrance.choices === undefined
-    ? { reach, openPorts: [entrance.port] }
-    : { reach, openPorts: [], chosenPorts: [entrance.port] };
+    ? { ...reach, openPorts: [entrance.port] }
+    : { ...reach, openPorts: [], chosenPorts: [entrance.port] };
 }
 
 const directReach = ({ direct = [] }: Entrance): PortReach[] =>
@@ -173,15 +200,16 @@ export function reachOf(
 ): PortReach | undefined {
   if (entrances.length === 0) return undefined;
   const all = entrances.flatMap((one) => [reachOfEntrance(one, host, members), ...directReach(one)]);
-  const has = (reach: Reach): boolean => all.some((one) => one.reach === reach);
-  const widest = REACHES.findLast(has);
+  const has = (level: Level): boolean => all.some((one) => levelOf(one) === level);
+  const widest = LEVELS.findLast(has);
   const joined = <T>(pick: (one: PortReach) => readonly T[] | undefined): T[] | undefined => {
     const items = [...new Set(all.flatMap((one) => pick(one) ?? []))];
     return items.length === 0 ? undefined : items;
   };
   return {
-    reach: widest === undefined || (has('unknown') && widest !== 'internet') ? 'unknown' : widest,
+    ...reachAt(widest === undefined || (has('unknown') && widest !== 'internet') ? 'unknown' : widest),
     openPorts: joined((one) => one.openPorts) ?? [],
+    ...(entrances.some(({ labeled }) => labeled !== undefined) && { labeled: true }),
     ...defined({
       chosenPorts: joined((one) => one.chosenPorts),
       admitted: joined((one) => one.admitted),
