@@ -157,6 +157,18 @@ describe('the other members', () => {
   });
 });
 
+it('fails for a labeled port that is not closed', () => {
+  const publicServices = complete([{ service: 'db', ports: [], unclosed: ['5432'], muted: false }]);
+  const status = statusOf(
+    liveStateOf(withSurvey(healthy(), { hosts: [hostSurvey('node4', { publicServices })] })),
+  );
+  expect(status).toMatchObject({
+    healthy: false,
+    notes: [],
+    problems: [{ code: 'port-not-closed', service: 'db' }],
+  });
+});
+
 it('notes an open service without failing, unless it is muted', () => {
   const publicServices = complete([
     { service: 'redis', ports: ['6379'], muted: false },

@@ -38,7 +38,7 @@ export function PortChoices({ ports }: { readonly ports: readonly PortInUse[] })
           data-testid={`port-${entry}`}
         >
           <Group mt={4}>
-            <Radio value="open" label={say(msg`Keep open`)} />
+            <Radio value="open" label={say(msg`Keep it open`)} />
             <Radio value="closed" label={say(msg`Close to the internet`)} />
           </Group>
         </Radio.Group>
