@@ -37,33 +37,42 @@ more.describe('on rented servers', () => {
     await page.getByText(privateAddress('docker03')).first().waitFor();
   });
 
-  it('an open service is noted, made private, opened to one address, and opened again', {
+  it('a labeled port is closed, made public, made private, opened to one address, and opened again', {
     timeout: 600_000,
   }, async ({ page, main, plan, overview }) => {
     // An address for documentation counts as public. Nothing is sent to it.
     await onRented('docker01', 'ip addr add 203.0.113.5/32 dev private0');
-    await plan.make();
-    expect(await plan.apply()).toBe('done');
     await onRented(
       'docker01',
       `docker run -d --init -p 6379:80 -l SERVICE_NAME=cache --name cache --entrypoint httpd ${CONSUL} -f -p 80`,
     );
-    await main.healthy();
-    await overview.showProblems();
-    await page
-      .getByText('cache is open on a public address of docker01')
-      .first()
+    await plan.make();
+    const blocker = plan.issue('public-ports-needed');
+    expect(await blocker.getByTestId('choose-ports').isDisabled()).toBe(true);
+    await blocker.getByTestId('port-6379').getByLabel('Close to the internet').check();
+    await blocker.getByTestId('choose-ports').click();
+    await plan
+      .issue('labeled-ports-close')
+      .getByText('cache (6379) on docker01')
       .waitFor({ timeout: 120_000 });
+    expect(await plan.apply()).toBe('done');
+    await main.healthy();
     const reach = overview.row('cache').getByTestId('reach-cache');
     const awaitReach = async (text: string): Promise<void> => {
       await main.show('Overview');
       await reach.getByText(text, { exact: true }).waitFor({ timeout: 60_000 });
     };
 
+    await awaitReach('internal');
+    await reach.click();
+    await page.getByTestId('make-public').click();
+    await plan.heading.getByText('Open port 6379 to the internet').waitFor({ timeout: 120_000 });
+    expect(await plan.apply()).toBe('done');
+
     await awaitReach('open');
     await reach.press('Enter');
     await page.locator('[role="menu"]:focus-within').waitFor();
-    for (const key of ['ArrowDown', 'ArrowUp']) await page.keyboard.press(key);
+    for (const key of ['ArrowDown', 'ArrowUp', 'ArrowDown']) await page.keyboard.press(key);
     expect(await findings(page)).toEqual([]);
     await page.keyboard.press('Enter');
     await plan.heading.getByText('will reach cache (6379)').waitFor({ timeout: 120_000 });
@@ -88,7 +97,7 @@ more.describe('on rented servers', () => {
     await page.getByTestId('open-again').click();
     await page.getByText('may connect: cache (6379)').waitFor({ timeout: 120_000 });
     expect(await plan.apply()).toBe('done');
-    await awaitReach('open');
+    await awaitReach('internal');
   });
 
   it('every port of an unlabeled container has its reach', { timeout: 600_000 }, async ({
