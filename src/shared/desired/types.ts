@@ -231,6 +231,8 @@ export interface DesiredNode {
   readonly privatePorts?: DesiredPrivatePorts;
   /** Present if the document has a registrar. */
   readonly labeledPorts?: DesiredLabeledPorts;
+  /** The document's list, which also applies to a host that has lost its registrar. */
+  readonly publicPorts?: readonly string[];
   readonly firewall: DesiredFirewall;
 }
 
