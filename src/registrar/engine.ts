@@ -5,7 +5,18 @@ import type { InspectedContainer } from '../shared/capabilities/registrar/labels
 import { HttpError, send } from './http.js';
 
 const TIMEOUT_MS = 10_000;
-const ACTIONS = ['create', 'start', 'kill', 'die', 'stop', 'destroy', 'pause', 'unpause', 'rename', 'health_status'];
+const ACTIONS = [
+  'create',
+  'start',
+  'kill',
+  'die',
+  'stop',
+  'destroy',
+  'pause',
+  'unpause',
+  'rename',
+  'health_status',
+];
 
 export interface ListedContainer {
   readonly Id: string;

@@ -2,8 +2,8 @@
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { dirname, join } from 'node:path';
-import { GUARD_PIPE } from '../shared/capabilities/registrar/labels/labeled-ports.js';
 import { type ContainerExits, exitsIn } from '../shared/capabilities/registrar/labels/exits.js';
+import { GUARD_PIPE } from '../shared/capabilities/registrar/labels/labeled-ports.js';
 import type { RegistrarSettings } from '../shared/capabilities/registrar/labels/settings.js';
 import type { RegistrarStatus } from '../shared/capabilities/registrar/labels/status.js';
 
@@ -67,9 +67,11 @@ export function readExits(path: string): ContainerExits {
   }
 }
 
-export const portsFile = ({ statusFile }: RegistrarSettings): string => join(dirname(statusFile), 'ports.json');
+export const portsFile = ({ statusFile }: RegistrarSettings): string =>
+  join(dirname(statusFile), 'ports.json');
 
-export const guardPipeFile = ({ statusFile }: RegistrarSettings): string => join(dirname(statusFile), GUARD_PIPE);
+export const guardPipeFile = ({ statusFile }: RegistrarSettings): string =>
+  join(dirname(statusFile), GUARD_PIPE);
 
 const isHostPort = (value: unknown): value is string =>
   isText(value) && /^[1-9]\d*\/(tcp|udp)$/.test(value) && Number.parseInt(value, 10) <= 65_535;

@@ -1,5 +1,9 @@
 /** Decides which ports of the host the guard keeps from the internet. Pure. */
-import { heldPorts, hostPortText, labeledPorts } from '../shared/capabilities/registrar/labels/labeled-ports.js';
+import {
+  heldPorts,
+  hostPortText,
+  labeledPorts,
+} from '../shared/capabilities/registrar/labels/labeled-ports.js';
 import { networkOwner, sharedNetwork } from '../shared/capabilities/registrar/labels/ports.js';
 import type { InspectedContainer, MappingOptions } from '../shared/capabilities/registrar/labels/types.js';
 
@@ -19,7 +23,11 @@ export class PortClaims {
     this.#unusedSince = new Map(remembered.map((port) => [port, undefined]));
   }
 
-  #portsOf(container: InspectedContainer, all: readonly InspectedContainer[], options: Options): readonly string[] {
+  #portsOf(
+    container: InspectedContainer,
+    all: readonly InspectedContainer[],
+    options: Options,
+  ): readonly string[] {
     const known = this.#known.get(container);
     if (known?.options === options) return known.ports;
     const ports = labeledPorts(container, all, options).map(hostPortText);

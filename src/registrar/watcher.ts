@@ -54,7 +54,9 @@ export class Watcher {
 
   /** Subscribes before listing, so that no event is missed in between. */
   async #watch(): Promise<void> {
-    const containers = new Containers(this.engine, this.onChange, (id, inspected) => this.ports.onInspected(id, inspected));
+    const containers = new Containers(this.engine, this.onChange, (id, inspected) =>
+      this.ports.onInspected(id, inspected),
+    );
     const since = Math.floor(Date.now() / 1000) - REPLAY_SECONDS;
     const stream = await this.engine.events(since, (event) => {
       this.onEvent(event);

@@ -69,6 +69,8 @@ function withExportedScript(node: DesiredNode): DesiredNode {
   return { ...node, files: [exported, ...configuration] };
 }
 
+const withoutLabeledPorts = ({ labeledPorts: _, ...node }: DesiredNode): DesiredNode => node;
+
 const NO_PROGRAM = "throw new Error('This preview lacks the program.');\n";
 
 /** Returns the input of every format. @throws RaftyardError invalid-topology for a document that validation rejects. */
@@ -78,9 +80,13 @@ export function exportInput(topology: Topology, format: ExportFormat, options: E
   const setup = format !== 'config' && hasSetup(topology);
   const configured = withoutConfigs(styled, setup);
   const { topology: chosen, omissions } = withServices(configured.topology, setup);
+  // Only the set-up scripts start a registrar. No plan warns the users of an export, so in format 1 their ports stay open.
+  const closesLabeledPorts = setup && topology.version > 1;
   const nodes = startOrder(
     chosen,
-    desiredNodes(chosen, style === 'classic' ? walServers(styled) : undefined).map(withExportedScript),
+    desiredNodes(chosen, style === 'classic' ? walServers(styled) : undefined)
+      .map((node) => (closesLabeledPorts ? node : withoutLabeledPorts(node)))
+      .map(withExportedScript),
   );
   for (const node of nodes) folder(node.host);
   return {

@@ -27,7 +27,7 @@ function relevant(facts: HostFacts): unknown {
   // The registry's response may time out or vary; its consequences are already issues of the plan.
   const { pullable: _pullable, schema1: _schema1, pullProblem: _problem, ...image } = facts.image ?? {};
   // It only leads to a note, and saved plans of releases lack it.
-  const { atReload: _atReload, private: privatePorts, ...containerApi } = facts.containerApi ?? {};
+  const { atReload: _atReload, private: privatePorts, labeled, ...containerApi } = facts.containerApi ?? {};
   return {
     user: facts.user,
     root: facts.root,
@@ -65,6 +65,7 @@ function relevant(facts: HostFacts): unknown {
         loginFrom: undefined,
       },
     }),
+    ...(labeled && { labeledPorts: { installed: labeled.installed, isSet: labeled.isSet } }),
     workdir: {
       exists: facts.workdir.exists,
       files: facts.workdir.files,

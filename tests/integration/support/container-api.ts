@@ -52,5 +52,5 @@ export const guardTraces = (topology: Topology, host: string): Promise<string> =
     topology,
     host,
     `{ iptables-save; nft list ruleset; ufw show added; find /etc/systemd/system /opt; ps -e -o args; } 2>/dev/null |
-       grep -E 'raftyard_(ap[i]|privat[e]|tr[y])|api-guar[d]|850[0].*raftyard|"br-e[x]"' || true`,
+       grep -E 'raftyard_(ap[i]|privat[e]|labele[d]|tr[y])|api-guar[d]|850[0].*raftyard|"br-e[x]"' || true`,
   );

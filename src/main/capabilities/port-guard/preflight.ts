@@ -1,4 +1,4 @@
-/** Reads what `api: containers` and `privatePorts` depend on: Docker's default bridge, its zone in firewalld, and the guard. */
+/** Reads what `api: containers`, `privatePorts` and the labeled ports depend on: Docker's default bridge, its zone in firewalld, and the guard. */
 
 import {
   guardFunctions,
@@ -16,6 +16,7 @@ import {
 } from '../../engine/preflight/bridge.js';
 import { LINES_FUNCTION, sections } from '../../host/script-sections.js';
 import type { CapabilityFacts, InspectedHost } from '../contract.js';
+import { LABELED_SCRIPT, labeledPortFacts } from './labeled-facts.js';
 import { PRIVATE_SCRIPT, privatePortFacts } from './private-facts.js';
 
 /**
@@ -39,16 +40,17 @@ if [ "$(id -u)" = 0 ] && flushes "$1"; then
   if can_hold; then echo reload=held; else echo reload=lost; fi
 fi
 [ "$1" != firewalld ] || bridge_over_bus "$bridge" || bridge_over_programs "$bridge"
-${LINES_FUNCTION}${PRIVATE_SCRIPT}exit 0
+${LINES_FUNCTION}${PRIVATE_SCRIPT}${LABELED_SCRIPT}exit 0
 `;
 
 /** Returns the facts of the guard, if the document needs it or the host has files of it. */
 export async function containerApiFacts(inspection: InspectedHost): Promise<CapabilityFacts> {
   const { connection, topology, facts, engine, options } = inspection;
-  const { api, privatePorts, id, workdir } = topology;
+  const { api, privatePorts, registerContainers, id, workdir } = topology;
   const paths = guardPaths(id, workdir);
   const hasFiles = facts.workdir.files.some(({ path }) => paths.includes(path));
-  const isWanted = engine !== undefined && (api === 'containers' || privatePorts !== undefined);
+  const isWanted =
+    engine !== undefined && (api === 'containers' || (privatePorts ?? registerContainers) !== undefined);
   if (!isWanted && !hasFiles) return {};
   const networks = (await engine?.networks())?.filter(({ Driver }) => Driver === 'bridge') ?? [];
   const name = defaultBridge(networks);
@@ -60,9 +62,12 @@ export async function containerApiFacts(inspection: InspectedHost): Promise<Capa
     { ...options, root: 'if-possible' },
   );
   const all = sections(stdout);
-  const ofPrivate = await privatePortFacts(inspection, all, networks);
-  // A removal must know the private ports even while Docker is down.
-  if (engine === undefined && ofPrivate === undefined) return {};
+  const [ofPrivate, labeled] = await Promise.all([
+    privatePortFacts(inspection, all, networks),
+    labeledPortFacts(inspection, all),
+  ]);
+  // A removal must know the private and labeled ports even while Docker is down.
+  if (engine === undefined && (ofPrivate ?? labeled) === undefined) return {};
   const guard = all.get('guard')?.[0];
   const atReload = all.get('reload')?.[0];
   return {
@@ -73,6 +78,7 @@ export async function containerApiFacts(inspection: InspectedHost): Promise<Capa
       watched: all.has('watched'),
       ...(atReload === 'held' || atReload === 'lost' ? { atReload } : {}),
       ...(ofPrivate && { private: ofPrivate }),
+      ...(labeled && { labeled }),
     },
   };
 }

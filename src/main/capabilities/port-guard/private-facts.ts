@@ -14,12 +14,10 @@ import type { Topology } from '../../../shared/topology/types.js';
 import { defined } from '../../../shared/values/defined.js';
 import {
   canonicalAddress,
-  canonicalNetwork,
   coversPort,
   isInterfaceName,
   isIpAddress,
   isLoopback,
-  portRange,
   subtractPorts,
 } from '../../../shared/values/index.js';
 import type { Engine } from '../../engine/preflight/docker.js';
@@ -42,6 +40,7 @@ import { readSshLogin } from '../../probes/ssh-port.js';
 import { parseTunnels, TUNNELS_SCRIPT } from '../../probes/tunnels.js';
 import { scriptRunner } from '../../probes/unprompted.js';
 import type { InspectedHost } from '../contract.js';
+import { isHostPort, isPorts, isSource, listIn } from './script-lists.js';
 
 const LISTS = [...Object.values(PRIVATE_LISTS), 'openings', 'dns_address', 'outer_interfaces'];
 
@@ -70,22 +69,26 @@ ${MASQUERADE_SCRIPT}
 ${PORT_RANGE_SCRIPT}
 `;
 
-const isPorts = (entry: string): boolean => portRange(entry) !== undefined;
-const isSource = (entry: string): boolean => isIpAddress(entry) || canonicalNetwork(entry) !== undefined;
-
 const isOpening = (entry: string): boolean => {
   const [port = '', source = '', ...more] = entry.split('=');
   return isPorts(port) && isSource(source) && more.length === 0;
 };
 
-/** A plan writes some of these values back, so it takes only those that Raftyard could have written. */
+/** Returns the ports that another cluster's script keeps private or closed; undefined if it is this cluster's script. */
+function foreignFacts(all: Sections): Pick<PrivatePortFacts, 'foreign'> | undefined {
+  const table = all.get('owner')?.[0] ?? all.get('foreign_labeled')?.[0] ?? '';
+  const cluster = /^\w+_(\w{8})\b/.exec(table)?.[1];
+  if (cluster === undefined) return undefined;
+  const ports = [...listIn(all, PRIVATE_LISTS.ports, isPorts), ...listIn(all, 'foreign_labeled', isHostPort)];
+  return ports.length === 0 ? {} : { foreign: { cluster, ports } };
+}
+
 function scriptFacts(all: Sections): Pick<PrivatePortFacts, 'installed' | 'isOlder' | 'foreign'> {
-  const listOf = (name: string, isValid: (entry: string) => boolean): string[] =>
-    (all.get(name)?.[0] ?? '').split(' ').filter(isValid);
+  const listOf = (name: string, isValid: (entry: string) => boolean): string[] => listIn(all, name, isValid);
+  const foreign = foreignFacts(all);
+  if (foreign !== undefined) return foreign;
   if (!all.has(PRIVATE_LISTS.admitted)) return {};
   const ports = listOf(PRIVATE_LISTS.ports, isPorts);
-  const cluster = /_(\w{8})$/.exec(all.get('owner')?.[0] ?? '')?.[1];
-  if (cluster !== undefined) return ports.length === 0 ? {} : { foreign: { cluster, ports } };
   const alsoAt = listOf(PRIVATE_LISTS.alsoAt, isIpAddress);
   const [dnsAddress] = listOf('dns_address', isIpAddress);
   const openings = [...groupBy(listOf('openings', isOpening), (entry) => entry.replace(/=.*/, ''))].map(
@@ -253,7 +256,7 @@ async function waysIn({
   });
 }
 
-/** Returns undefined if neither the document nor the host has private ports. @param all the output of {@link PRIVATE_SCRIPT} */
+/** Returns undefined if neither the document nor the host has private ports or a registrar. @param all the output of {@link PRIVATE_SCRIPT} */
 export async function privatePortFacts(
   inspection: InspectedHost,
   all: Sections,
@@ -261,12 +264,12 @@ export async function privatePortFacts(
 ): Promise<PrivatePortFacts | undefined> {
   const { topology, node, engine } = inspection;
   const script = scriptFacts(all);
-  if (topology.privatePorts === undefined && (script.installed ?? script.foreign) === undefined)
-    return undefined;
+  const isWanted = (topology.privatePorts ?? topology.registerContainers) !== undefined;
+  if (!isWanted && (script.installed ?? script.foreign) === undefined) return undefined;
   const wantsPorts = (node?.privatePorts?.ports.length ?? 0) > 0;
   const hasPorts = wantsPorts || (script.installed?.ports.length ?? 0) > 0;
   const [ways, published] = await Promise.all([
-    wantsPorts ? waysIn(inspection) : undefined,
+    wantsPorts || node?.labeledPorts !== undefined ? waysIn(inspection) : undefined,
     hasPorts && engine !== undefined ? publishedOn(inspection, engine, all, networks) : undefined,
   ]);
   const own = inspection.facts.addresses.map(({ address }) => address);

@@ -1,6 +1,6 @@
 /** Step handlers of the guard. */
 
-import { guardFunctions } from '../../../shared/capabilities/port-guard/desired/guard.js';
+import { guardFunctions, guardLayout } from '../../../shared/capabilities/port-guard/desired/guard.js';
 import { DEFAULT_BRIDGE } from '../../../shared/desired/index.js';
 import { RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import type { CheckAction, GuardAction } from '../../../shared/plan/capability-data/port-guard.js';
@@ -15,8 +15,8 @@ const ANSWER_MS = 30_000;
 const PAUSE_MS = 250;
 
 /** Does what the guard's script does with `--remove`, also if that file is gone. The bridge does not matter for that. */
-const removal = (guard: string): string =>
-  `${SEARCH_PATH}\n${guardFunctions(guard, { bridge: DEFAULT_BRIDGE, api: false })}guard_remove`;
+const removal = (guard: string, pipe: string): string =>
+  `${SEARCH_PATH}\n${guardFunctions(guard, { bridge: DEFAULT_BRIDGE, api: false }, pipe)}guard_remove`;
 
 /** @throws RaftyardError command-failed */
 async function runGuard(
@@ -39,12 +39,16 @@ async function runGuard(
 /** Sets the guard's rules and enables its service, or disables the service and removes the rules. @throws RaftyardError command-failed */
 export async function setApiGuard(
   { on, guard, script, unit }: GuardAction,
-  { connection }: StepContext,
+  { connection, topology }: StepContext,
 ): Promise<StepResult> {
   if (!on) {
     if (unit !== undefined && (await connection.exec(['systemctl', 'cat', unit], { root: true })).code === 0)
       await runAsRoot(connection, ['systemctl', 'disable', '--now', unit]);
-    await runAsRoot(connection, ['sh', '-c', removal(guard)]);
+    await runAsRoot(connection, [
+      'sh',
+      '-c',
+      removal(guard, guardLayout(topology.id, topology.workdir).pipe),
+    ]);
     return 'done';
   }
   // Run directly first: systemd would keep the reason for a failure in its journal.

@@ -37,7 +37,13 @@ export interface DesiredPart {
         placement: Placement,
       ) => Pick<
         DesiredNode,
-        'containerApi' | 'privatePorts' | 'labeledPorts' | 'localAddress' | 'dns' | 'snapshots'
+        | 'containerApi'
+        | 'privatePorts'
+        | 'labeledPorts'
+        | 'publicPorts'
+        | 'localAddress'
+        | 'dns'
+        | 'snapshots'
       >)
     | null;
   /** Returns the addresses on which it needs the agent to listen. */

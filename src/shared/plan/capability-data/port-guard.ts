@@ -138,7 +138,6 @@ export type PortGuardIssueCode =
   | 'api-reload-gap'
   | 'api-unguarded'
   | 'api-version'
-  | 'labeled-kept'
   | 'labeled-released'
   | 'labeled-unguarded'
   | 'private-chosen'

@@ -142,7 +142,10 @@ function storage({ facts, topology, add }: Subject): void {
     );
   } else if (state !== undefined) {
     add('workdir', 'ok', msg`${topology.workdir} has belonged to this cluster since ${state.since}`);
-  } else if (files.length > 0 && facts.containerApi?.private?.installed === undefined) {
+  } else if (
+    files.length > 0 &&
+    (facts.containerApi?.private?.installed ?? facts.containerApi?.labeled?.installed) === undefined
+  ) {
     add(
       'workdir',
       'warning',

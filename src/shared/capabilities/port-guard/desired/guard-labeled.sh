@@ -145,15 +145,15 @@ write_labeled_rules() {
   fi
 }
 
-restore_labeled_rules() {
-  if ! load_state; then
-    wanted=$kept_ports
-    if [ -z "$wanted" ] && stored_ports; then wanted=$parsed; fi
-    find_taken
-    save_state
-  fi
-  write_labeled_rules && store_ports
+## Sets $wanted and $taken, after a reboot from the stored ports.
+recall_state() {
+  load_state && return 0
+  wanted=$kept_ports
+  if [ -z "$wanted" ] && stored_ports; then wanted=$parsed; fi
+  find_taken
 }
+
+restore_labeled_rules() { recall_state && save_state && write_labeled_rules && store_ports; }
 
 labeled_set() { labeled_is_set || with_state restore_labeled_rules; }
 

@@ -76,7 +76,7 @@ change_rules() {
 ## A process that held the copy may have ended in the middle of a change, so the first round sets the rules in any case.
 begin_following() {
   has_labeled_ports || return 0
-  load_state
+  recall_state
   sockets=unread applied='' unread_rounds=0 eager_rounds=2
 }
 
@@ -110,5 +110,5 @@ follow_without_copy() {
     sleep 60
     return
   fi
-  for _ in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15; do next_round; done >/dev/null
+  for _ in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15; do next_round 0; done >/dev/null
 }

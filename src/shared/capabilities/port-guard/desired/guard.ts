@@ -15,18 +15,18 @@ import { commandLine } from '../../../shell/quote.js';
 import { SYSTEMD_LIST, unitQuote } from '../../../shell/systemd.js';
 import { WEB_PORTS } from '../../../topology/public-ports.js';
 import { registrarPaths } from '../../registrar/desired/paths.js';
-import { PRIVATE_NETWORKS } from './labeled-ports.js';
-import LABELED from './guard-labeled.sh?raw';
-import LABELED_RULES from './guard-labeled-rules.sh?raw';
-import REGISTRAR from './guard-registrar.sh?raw';
 import GUARD from './guard.sh?raw';
 import API from './guard-api.sh?raw';
 import HOLD from './guard-hold.sh?raw';
 import INTERFACES from './guard-interfaces.sh?raw';
+import LABELED from './guard-labeled.sh?raw';
+import LABELED_RULES from './guard-labeled-rules.sh?raw';
 import ORDER from './guard-order.sh?raw';
 import PRIVATE from './guard-private.sh?raw';
 import PRIVATE_RULES from './guard-private-rules.sh?raw';
+import REGISTRAR from './guard-registrar.sh?raw';
 import WATCH from './guard-watch.sh?raw';
+import { PRIVATE_NETWORKS } from './labeled-ports.js';
 
 export const GUARD_SCRIPT = 'consul-api-guard.sh';
 
@@ -121,7 +121,11 @@ const labeledValues = (guard: string, rules: GuardSettings['labeled'], pipe: str
   ),
 });
 
-const valuesOf = (guard: string, { bridge, api, private: rules, labeled }: GuardSettings, pipe: string): ProgramValues => ({
+const valuesOf = (
+  guard: string,
+  { bridge, api, private: rules, labeled }: GuardSettings,
+  pipe: string,
+): ProgramValues => ({
   guard,
   bridge,
   gateway_bridge: GATEWAY_BRIDGE,

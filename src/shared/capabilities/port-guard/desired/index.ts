@@ -19,6 +19,7 @@ export const portGuardDesired: DesiredPart = {
     return {
       ...(topology.api === 'containers' && { containerApi: { bridge: bridgeOn(host, found) } }),
       ...(topology.privatePorts && { privatePorts: desiredPrivatePorts(placement) }),
+      ...(topology.publicPorts && { publicPorts: topology.publicPorts }),
       ...(topology.registerContainers && { labeledPorts: desiredLabeledPorts(placement) }),
     };
   },

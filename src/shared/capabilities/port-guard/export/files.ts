@@ -1,9 +1,10 @@
-/** `api: containers` and `privatePorts` in the exports: the guard's files, and how to install them. */
+/** `api: containers`, `privatePorts` and the labeled ports in the exports: the guard's files, and how to install them. */
 
 import { API_PORT } from '../../../consul/index.js';
 import { DEFAULT_BRIDGE_ADDRESS } from '../../../desired/discovered.js';
 import { baseName } from '../../../desired/paths.js';
 import type { DesiredFile, DesiredNode } from '../../../desired/types.js';
+import { HAS_SYSTEMD } from '../../../export/setup/shell.js';
 import { code, shellBlock } from '../../../export/text.js';
 import type { ExportedFile } from '../../../export/types.js';
 import { openCommands } from '../../../shell/firewall.js';
@@ -12,20 +13,23 @@ import { commandLine } from '../../../shell/quote.js';
 import { makeParent } from '../../../shell/write-file.js';
 import { english, firstOf } from '../../../text/index.js';
 import { movedApi } from '../../../topology/listen.js';
+import { openPortsOf } from '../../../topology/public-ports.js';
 import type { Topology } from '../../../topology/types.js';
 import type { SetupPart } from '../../contract/export.js';
 import { bridgeRules } from '../desired/api-firewall.js';
 import { guardFiles, guardLayout, removalCommands, WATCH_SECONDS } from '../desired/guard.js';
+import { publicAmong } from '../desired/labeled-ports.js';
 
 /** Returns the guard's script and service with their paths on the host; none if the document needs no guard. */
 export function guardFilesOf({
   containerApi,
   privatePorts,
+  labeledPorts,
   dns,
   clusterId,
   workdir,
 }: DesiredNode): readonly DesiredFile[] {
-  const bridge = (containerApi ?? privatePorts)?.bridge;
+  const bridge = (containerApi ?? privatePorts ?? labeledPorts)?.bridge;
   if (bridge === undefined) return [];
   const hasPrivateDns = dns?.at === 'bridge' && (privatePorts?.consul.length ?? 0) > 0;
   const rules = privatePorts && {
@@ -37,6 +41,13 @@ export function guardFilesOf({
     bridge,
     api: containerApi !== undefined,
     private: rules,
+    // The guard itself finds the ports of sshd and of the host's tunnels.
+    labeled: labeledPorts && {
+      publicPorts: labeledPorts.publicPorts,
+      spared: [],
+      admitted: publicAmong(labeledPorts.admitted),
+      bridges: [],
+    },
   });
 }
 
@@ -72,6 +83,15 @@ function privateNotes({ privatePorts }: DesiredNode): string[] {
   ];
 }
 
+/** Returns the paragraph on the labeled ports; none if the export does not close them. */
+function labeledNotes({ labeledPorts }: DesiredNode): string[] {
+  if (labeledPorts === undefined) return [];
+  const open = openPortsOf(labeledPorts).join(', ');
+  return [
+    `The service closes the ports of labeled containers to the internet, except ${open}: only the cluster and private addresses can connect. To open one, add it to ${code('publicPorts')} and export again. 该服务禁止从互联网访问带标签容器的端口（${open} 除外），只有集群和私有地址可以连接。如需开放某个端口，请将它加入 ${code('publicPorts')} 并重新导出。`,
+  ];
+}
+
 /** Returns the heading of a host's README on the guard, and the paragraphs on what it protects. */
 const introduction = (node: DesiredNode): string[] => [
   node.containerApi === undefined
@@ -80,8 +100,8 @@ const introduction = (node: DesiredNode): string[] => [
   ...(node.containerApi === undefined ? [] : [listens(node.containerApi.bridge)]),
 ];
 
-export const needsGuard = ({ containerApi, privatePorts }: DesiredNode): boolean =>
-  (containerApi ?? privatePorts) !== undefined;
+export const needsGuard = ({ containerApi, privatePorts, labeledPorts }: DesiredNode): boolean =>
+  (containerApi ?? privatePorts ?? labeledPorts) !== undefined;
 
 const AT_RELOAD = `With Linux 5.12 and nftables 0.9.9 or later, the rule survives a reload of the firewall, unless nftables.conf is a saved ruleset. Otherwise the service restores it within ${WATCH_SECONDS} seconds. 在 Linux 5.12 和 nftables 0.9.9 及以上版本中，该规则不受防火墙重新加载的影响（nftables.conf 为导出的完整规则集时除外）；其他情况下，服务会在 ${WATCH_SECONDS} 秒内恢复规则。`;
 
@@ -111,9 +131,12 @@ export function containerApiSection(node: DesiredNode): string[] {
       ]),
       commandLine(['systemctl', 'enable', '--now', unit]),
       // The addresses change with the hosts, and a running service keeps the old ones.
-      ...(node.privatePorts === undefined ? [] : [commandLine(['systemctl', 'restart', unit])]),
+      ...((node.privatePorts ?? node.labeledPorts) === undefined
+        ? []
+        : [commandLine(['systemctl', 'restart', unit])]),
     ]),
     ...privateNotes(node),
+    ...labeledNotes(node),
     AT_RELOAD,
     ...(firewall.mode === 'disable' || containerApi === undefined
       ? []
@@ -132,20 +155,27 @@ export function guardSetup(node: DesiredNode): SetupPart {
   const { clusterId, workdir } = node;
   if (!needsGuard(node)) return {};
   const { unit } = guardLayout(clusterId, workdir);
+  const start = [
+    'changed=no',
+    ...guardFilesOf(node).map(
+      ({ path, mode }) => `${commandLine(['put', path, mode.toString(8)])} cat "$here/${baseName(path)}"`,
+    ),
+    commandLine(['systemctl', 'enable', '-q', unit]),
+    `if [ "$changed" = no ]; then systemctl start ${unit}; else systemctl restart ${unit}; fi`,
+  ];
+  // The document has not asked for rules, so a host that cannot have them still gets its agent.
+  const isOptional = (node.containerApi ?? node.privatePorts) === undefined;
+  const canGuard = `${HAS_SYSTEMD} && { nft list tables || iptables -w -t mangle -S; } >/dev/null 2>&1`;
+  const otherwise =
+    "  say 'Without systemd and a packet filter, the ports of labeled containers stay open to the internet.'";
   return {
     ufw: openCommands('ufw', containerRules(node, 'ufw')).map(commandLine),
-    start: [
-      'changed=no',
-      ...guardFilesOf(node).map(
-        ({ path, mode }) => `${commandLine(['put', path, mode.toString(8)])} cat "$here/${baseName(path)}"`,
-      ),
-      commandLine(['systemctl', 'enable', '-q', unit]),
-      `if [ "$changed" = no ]; then systemctl start ${unit}; else systemctl restart ${unit}; fi`,
-    ],
+    start: isOptional ? [`if ${canGuard}; then`, ...start, 'else', otherwise, 'fi'] : start,
     readme: () => [
       ...introduction(node),
       'Step 1 installs a service whose rule drops connections from other machines. 第 1 步会安装一个服务，其规则会拦截其他机器的连接。',
       ...privateNotes(node),
+      ...labeledNotes(node),
       AT_RELOAD,
       ...withIptables(node),
       AFTER_AGENT,
@@ -166,7 +196,7 @@ export function containerApiNotes(node: DesiredNode): string[] {
           listens(node.containerApi.bridge),
           'Before the agents start, the playbook installs a systemd service that drops connections to that port from other machines. If you manage iptables or nftables yourself, allow traffic to that port from Docker’s bridges. playbook 会在 agent 启动前安装一个 systemd 服务，拦截其他机器对该端口的连接；自行维护 iptables 或 nftables 时，请自行放行来自 Docker 网桥的该端口流量。',
         ];
-  return [...installs, ...privateNotes(node), AT_RELOAD, AFTER_AGENT, removal(node)];
+  return [...installs, ...privateNotes(node), ...labeledNotes(node), AT_RELOAD, AFTER_AGENT, removal(node)];
 }
 
 /** Returns a warning for hosts whose API is on a port that the guard does not cover. A plan refuses such a document. */

@@ -5,6 +5,8 @@ import { CONSUL_ENTRY } from '../../../values/index.js';
 import type { PlanPart } from '../../contract/plan.js';
 import { containerApiIssues } from './api-issues.js';
 import { labeledPortIssues } from './labeled-issues.js';
+import { labeledHostIssues } from './labeled-notes.js';
+import { labeledOn } from './labeled-rules.js';
 import { admitAddresses, removeGuard } from './leaving.js';
 import { containerApiRules, guardNeed } from './need.js';
 import { finishPortGuard } from './phase.js';
@@ -19,7 +21,11 @@ export const portGuardPlan: PlanPart = {
   discover: (_topology, { containerApi }) =>
     containerApi?.bridge === undefined ? {} : { bridge: containerApi.bridge.interface },
   hostChecks: null,
-  hostIssues: (host, stays) => [...containerApiIssues(host, stays), ...privatePortIssues(host)],
+  hostIssues: (host, stays) => [
+    ...containerApiIssues(host, stays),
+    ...privatePortIssues(host),
+    ...labeledHostIssues(host),
+  ],
   foreignFiles: null,
   firewallRules: containerApiRules,
   hostState: null,
@@ -44,9 +50,9 @@ export const portGuardPlan: PlanPart = {
   beforeDestroy: null,
   removeContainers: (lane, facts) => {
     const { state, changeable } = facts.workdir;
-    // An earlier destroy has deleted the host state, and kept private ports.
-    if (state === undefined && changeable === undefined && installedOn(facts)?.consul.length === 0)
-      removeGuard(lane, facts);
+    // An earlier destroy has deleted the host state, and kept private or labeled ports.
+    const keepsPorts = installedOn(facts)?.consul.length === 0 || labeledOn(facts)?.kept !== undefined;
+    if (state === undefined && changeable === undefined && keepsPorts) removeGuard(lane, facts);
   },
   removeFromHost: removeGuard,
   forTwin: ({ privatePorts, ...topology }) =>

@@ -4,10 +4,17 @@ import type { LabeledRules } from '../../../desired/labeled-ports.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import { WEB_PORTS } from '../../../topology/public-ports.js';
 import { canonicalAddress, coversPort, isGuestInterface } from '../../../values/index.js';
-import { hostPortText } from '../../registrar/labels/labeled-ports.js';
 import type { OnHost, PlannedHost } from '../../contract/plan.js';
+import { hostPortText } from '../../registrar/labels/labeled-ports.js';
 import { publicAmong } from '../desired/labeled-ports.js';
-import { clusterAddresses, notAdmitted, obstacleOn, ownBridges, withAdmitted } from './private-rules.js';
+import {
+  clusterAddresses,
+  installedOn,
+  notAdmitted,
+  obstacleOn,
+  ownBridges,
+  withAdmitted,
+} from './private-rules.js';
 import { sparedPorts } from './spared-ports.js';
 
 /** Returns the rules of the host's script; undefined if it closes no labeled ports. */
@@ -45,9 +52,11 @@ export function firstLabeledRules({ facts, membership }: PlannedHost, last: Labe
   return { ...last, admitted: publicAmong(withAdmitted(last.admitted, former)) };
 }
 
-/** Returns the closed ports that labeled containers still publish, each with its container; undefined if they could not be read. */
-export function closedInUse(facts: ReachableFacts, publicPorts: readonly string[] = []) {
-  const isClosed = (port: number): boolean => closesPort(labeledOn(facts), port) && !coversPort(publicPorts, port);
+/** Returns the closed ports that labeled containers still publish, each with its container; undefined if they could not be read. Private ports are left to their own rules. */
+export function closedInUse({ node: { publicPorts = [] }, facts }: OnHost) {
+  const isClosed = (port: number): boolean =>
+    closesPort(labeledOn(facts), port) &&
+    !coversPort([...publicPorts, ...(installedOn(facts)?.ports ?? [])], port);
   return facts.containerApi?.labeled?.published?.flatMap(({ container, ports }) =>
     ports.filter(({ port }) => isClosed(port)).map((one) => ({ container, port: hostPortText(one) })),
   );
@@ -60,11 +69,12 @@ const hasPublicAddress = ({ addresses }: ReachableFacts): boolean =>
  * Returns the rules of a host that loses its registrar; undefined if it needs none. Its containers keep running, and a database among them
  * must not open to the internet. Without the list of containers, any closed port may be in use.
  */
-export function keptRules({ node, facts }: OnHost): LabeledRules | undefined {
+export function keptRules(input: OnHost): LabeledRules | undefined {
+  const { facts } = input;
   const installed = labeledOn(facts);
   if (installed === undefined || !hasPublicAddress(facts)) return undefined;
   const { api: _, ...rules } = installed;
-  const inUse = closedInUse(facts, node.publicPorts)?.map(({ port }) => port);
+  const inUse = closedInUse(input)?.map(({ port }) => port);
   const kept = [...new Set(inUse ?? installed.kept ?? facts.containerApi?.labeled?.named)].sort();
   return kept.length === 0 ? undefined : { ...rules, kept };
 }

@@ -133,6 +133,7 @@ export function addNarrowing(
       bridge: last.bridge,
       api: work.held === undefined ? last.api : first.api,
       private: mayNarrow ? last.private : first.private,
+      ...(last.labeled && { labeled: mayNarrow ? last.labeled : first.labeled }),
     };
     if (equal(settings, first)) return undefined;
     const lane = builder.lane(work.node);

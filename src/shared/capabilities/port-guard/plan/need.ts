@@ -9,8 +9,9 @@ import { firewallsOf } from '../../../shell/firewall.js';
 import type { OnHost, PlannedHost } from '../../contract/plan.js';
 import { bridgeRules, firewalldRule } from '../desired/api-firewall.js';
 import { guardFiles, guardLayout, guardPaths } from '../desired/guard.js';
-import { firstLabeledRules, keptRules, labeledOn, lastLabeledRules } from './labeled-rules.js';
-import { firstRules, installedOn, lastRules } from './private-rules.js';
+import { installedGuard } from './installed.js';
+import { firstLabeledRules, keptRules, lastLabeledRules } from './labeled-rules.js';
+import { firstRules, lastRules } from './private-rules.js';
 import { stateOfGuard } from './wording.js';
 
 /** Returns whether a host has any part of the cluster's guard. */
@@ -23,7 +24,9 @@ export function hasGuard({ node, facts }: OnHost): boolean {
 }
 
 export const bridgeOf = ({ node, facts }: OnHost): string =>
-  (node.containerApi ?? node.privatePorts ?? node.labeledPorts)?.bridge ?? facts.containerApi?.bridge?.interface ?? DEFAULT_BRIDGE;
+  (node.containerApi ?? node.privatePorts ?? node.labeledPorts)?.bridge ??
+  facts.containerApi?.bridge?.interface ??
+  DEFAULT_BRIDGE;
 
 /** Returns the files of a guard. Without systemd, it has only the script. */
 export function filesOf({ node, facts }: OnHost, settings: GuardSettings): readonly DesiredFile[] {
@@ -50,19 +53,24 @@ function isInForce({ node, facts }: OnHost, settings: GuardSettings): boolean {
  */
 export function guardNeed(input: PlannedHost, flushed: boolean): GuardNeed | undefined {
   const { node, facts, adopted } = input;
-  const installed = installedOn(facts);
-  const hadApi = (installed ?? labeledOn(facts))?.api ?? hasGuard(input);
+  const installed = installedGuard(facts);
+  const hadApi = installed?.api ?? hasGuard(input);
   const isImpossible = facts.containerApi?.guard === 'impossible';
   const api = adopted ? hadApi : node.containerApi !== undefined && !isImpossible;
   const bridge = bridgeOf(input);
   const rules = lastRules(input);
   const labeled = node.labeledPorts === undefined ? keptRules(input) : lastLabeledRules(input);
   const wantsPorts = rules !== undefined || labeled !== undefined;
-  const hadPorts = installed !== undefined || labeledOn(facts) !== undefined;
-  if (!wantsPorts && !hadPorts && (adopted || (node.containerApi && isImpossible))) return undefined;
+  if (!wantsPorts && installed === undefined && (adopted || (node.containerApi && isImpossible)))
+    return undefined;
   if (!wantsPorts && !api) return hasGuard(input) ? { first: undefined, last: undefined } : undefined;
   // The agent listens on the bridge until it is recreated.
-  const first = { bridge, api: api || hadApi, private: rules && firstRules(input, rules), ...(labeled && { labeled: firstLabeledRules(input, labeled) }) };
+  const first = {
+    bridge,
+    api: api || hadApi,
+    private: rules && firstRules(input, rules),
+    ...(labeled && { labeled: firstLabeledRules(input, labeled) }),
+  };
   const isOutdated = filesOf(input, first).some(
     ({ path, content }) => digestAt(facts, path) !== sha256Hex(content),
   );

@@ -124,7 +124,8 @@ function lostAtReload(facts: ReachableFacts, { ports }: PrivateRules): Finding |
 /** Replacing the script that another cluster has left would open its ports at the next boot. */
 function leftByOther({ node, facts }: PlannedHost): Finding | undefined {
   const foreign = facts.containerApi?.private?.foreign;
-  if (foreign === undefined || (node.containerApi ?? node.privatePorts) === undefined) return undefined;
+  if (foreign === undefined || (node.containerApi ?? node.privatePorts ?? node.labeledPorts) === undefined)
+    return undefined;
   const layout = guardLayout(foreign.cluster, node.workdir);
   return {
     severity: 'conflict',

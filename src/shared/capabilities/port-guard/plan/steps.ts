@@ -11,6 +11,7 @@ import { type Message, msg } from '../../../text/index.js';
 import { endpoint } from '../../../values/index.js';
 import type { OnHost } from '../../contract/plan.js';
 import { guardLayout } from '../desired/guard.js';
+import { installedGuard } from './installed.js';
 import { filesOf, hasGuard } from './need.js';
 import { installedOn } from './private-rules.js';
 import { effectOf } from './wording.js';
@@ -32,6 +33,20 @@ export const outdatedFiles = (lane: Lane, facts: Facts, settings: GuardSettings)
     ({ path, content }) => digestNow(lane, facts, path) !== sha256Hex(content),
   );
 
+function titleOf(host: string, settings: GuardSettings): Message {
+  if (settings.private !== undefined) return msg`Set the private ports of ${host}`;
+  return settings.labeled === undefined
+    ? msg`Block API access from other machines on ${host}`
+    : msg`Close the labeled ports of ${host} to the internet`;
+}
+
+function removalTitleOf(host: string, had: Omit<GuardSettings, 'bridge'>): Message {
+  if (had.private !== undefined) return msg`Remove the rules for private ports from ${host}`;
+  return had.labeled === undefined
+    ? msg`Remove the drop rule for the API from ${host}`
+    : msg`Remove the rules for labeled ports from ${host}`;
+}
+
 /** Adds the steps that write a guard's files and set its rules, and returns the ID of the last. */
 export function addGuard(
   lane: Lane,
@@ -46,10 +61,7 @@ export function addGuard(
   return lane.add(
     { kind: 'api-guard', on: true, guard: name, script, ...(facts.systemd ? { unit } : {}) },
     {
-      title:
-        settings.private === undefined
-          ? msg`Block API access from other machines on ${host}`
-          : msg`Set the private ports of ${host}`,
+      title: titleOf(host, settings),
       before,
       after: effectOf(settings),
       ...(hasOwnPorts &&
@@ -75,15 +87,12 @@ export function addGuardRemoval(lane: Lane, facts: Facts, needs: readonly string
   const { node } = lane;
   if (!hasGuard({ node, facts })) return;
   const { name, script, unit, service } = guardLayout(node.clusterId, node.workdir);
-  const installed = installedOn(facts);
+  const had = installedGuard(facts) ?? { api: true };
   lane.add(
     { kind: 'api-guard', on: false, guard: name, script, ...(facts.systemd ? { unit } : {}) },
     {
-      title:
-        installed === undefined
-          ? msg`Remove the drop rule for the API from ${node.host}`
-          : msg`Remove the rules for private ports from ${node.host}`,
-      before: effectOf({ api: installed?.api ?? true, private: installed }),
+      title: removalTitleOf(node.host, had),
+      before: effectOf(had),
       after: msg`restored to its original state`,
       needsRoot: true,
       needs,

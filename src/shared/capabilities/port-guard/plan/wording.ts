@@ -5,8 +5,9 @@ import type { GuardSettings } from '../../../desired/types.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import { firstOf, joinReasons, type Message, msg } from '../../../text/index.js';
 import { equal } from '../../../topology/compare.js';
+import { WEB_PORTS } from '../../../topology/public-ports.js';
 import { subtractPorts } from '../../../values/index.js';
-import { installedOn } from './private-rules.js';
+import { installedGuard } from './installed.js';
 
 const API_GUARDED = msg`port ${API_PORT} accepts connections from this host and its containers only`;
 
@@ -33,17 +34,45 @@ const openedBeyond = (
 const named = (values: readonly string[], say: (list: ReturnType<typeof firstOf>) => Message): Message[] =>
   values.length === 0 ? [] : [say(firstOf(values))];
 
-/** Returns what a guard does. */
-export function effectOf({ api, private: rules }: Omit<GuardSettings, 'bridge'>): Message {
+function privateEffects(rules: GuardSettings['private']): Message[] {
   const ports = portsOf(rules);
-  if (rules === undefined || ports.length === 0) return api ? API_GUARDED : msg`no port is private`;
-  const closed = msg`only this host, its containers and ${firstOf(rules.admitted)} reach the ports ${ports}`;
-  const parts = [
-    closed,
+  if (rules === undefined || ports.length === 0) return [];
+  return [
+    msg`only this host, its containers and ${firstOf(rules.admitted)} reach the ports ${ports}`,
     ...(rules.openings ?? []).map(({ port, from }) => msg`port ${port} is also open to ${from}`),
-    ...(api ? [API_GUARDED] : []),
   ];
-  return parts.length === 1 ? closed : msg`${joinReasons(parts)}`;
+}
+
+function labeledEffects(rules: GuardSettings['labeled']): Message[] {
+  if (rules === undefined) return [];
+  if (rules.kept !== undefined)
+    return [msg`only the cluster and private addresses reach ${firstOf(rules.kept)}`];
+  const open = [...new Set([...WEB_PORTS, ...rules.publicPorts, ...rules.spared])];
+  return [msg`only the cluster and private addresses reach the ports of labeled containers, except ${open}`];
+}
+
+/** Returns what a guard does. */
+export function effectOf({ api, private: rules, labeled }: Omit<GuardSettings, 'bridge'>): Message {
+  const parts = [...privateEffects(rules), ...labeledEffects(labeled), ...(api ? [API_GUARDED] : [])];
+  const [first = msg`no port is private`] = parts;
+  return parts.length <= 1 ? first : msg`${joinReasons(parts)}`;
+}
+
+const admittedBy = ({ private: rules, labeled }: Omit<GuardSettings, 'bridge'>): readonly string[] =>
+  rules?.admitted ?? labeled?.admitted ?? [];
+
+function labeledDifferences(had: GuardSettings['labeled'], wanted: GuardSettings['labeled']): Message[] {
+  if (wanted === undefined || wanted.kept !== undefined) return [];
+  if (had === undefined || had.kept !== undefined)
+    return [msg`a label does not close a port to the internet`];
+  return [
+    ...named(subtractPorts(wanted.publicPorts, had.publicPorts), (ports) => msg`not public yet: ${ports}`),
+    ...named(subtractPorts(had.publicPorts, wanted.publicPorts), (ports) => msg`still public: ${ports}`),
+    ...named(
+      without(wanted.spared, had.spared),
+      (ports) => msg`a label could close these ports of SSH or a tunnel: ${ports}`,
+    ),
+  ];
 }
 
 /** Returns what a guard does otherwise than a wanted one. */
@@ -53,7 +82,7 @@ export function differenceOf(
   ifNone = effectOf(had),
 ): Message {
   const [from, to] = [portsOf(had.private), portsOf(wanted.private)];
-  const [admits, willAdmit] = [had.private?.admitted ?? [], wanted.private?.admitted ?? []];
+  const [admits, willAdmit] = [admittedBy(had), admittedBy(wanted)];
   const parts = [
     named(subtractPorts(to, from), (ports) => msg`not private: ${ports}`),
     named(subtractPorts(from, to), (ports) => msg`still private: ${ports}`),
@@ -61,6 +90,7 @@ export function differenceOf(
     named(without(admits, willAdmit), (addresses) => msg`still admitted: ${addresses}`),
     openedBeyond(wanted.private, had.private, (port, from) => msg`port ${port} is not open to ${from} yet`),
     openedBeyond(had.private, wanted.private, (port, from) => msg`port ${port} is still open to ${from}`),
+    labeledDifferences(had.labeled, wanted.labeled),
   ].flat();
   return parts.length === 0 ? ifNone : msg`${joinReasons(parts)}`;
 }
@@ -79,26 +109,32 @@ function otherDifference(
     return msg`a neighbor can query Consul’s names through a route to ${dns.address}`;
   const isUpdate =
     isOutdated && had.api === wanted.api && equal(had.private?.bridges, wanted.private?.bridges);
-  return isUpdate ? msg`another version of the script keeps the ports private` : effectOf(had);
+  const keepsLabeled = equal(had.labeled, wanted.labeled);
+  return isUpdate && keepsLabeled
+    ? msg`another version of the script keeps the ports private`
+    : effectOf(had);
 }
 
 /** Returns how a host's guard differs from a wanted one. */
 export function stateOfGuard(facts: ReachableFacts, wanted: GuardSettings, isOutdated: boolean): Message {
-  const { guard, watched, private: privatePorts } = facts.containerApi ?? {};
-  const installed = installedOn(facts);
+  const { guard, watched, private: privatePorts, labeled } = facts.containerApi ?? {};
+  const installed = installedGuard(facts);
   const missing: Message[] = [];
-  if (installed !== undefined && privatePorts?.state !== 'set')
+  if (installed?.private !== undefined && privatePorts?.state !== 'set')
     missing.push(msg`the rules for the private ports are missing or incomplete`);
+  if (installed?.labeled !== undefined && labeled?.isSet !== true)
+    missing.push(msg`the rules for the labeled ports are missing or incomplete`);
   if (wanted.api && guard !== 'set')
     missing.push(msg`the drop rule for port ${API_PORT} is missing or incomplete`);
   if (missing.length > 0) return msg`${joinReasons(missing)}`;
   if (installed !== undefined && watched !== true)
-    return msg`the rules for the private ports may not persist`;
-  if (installed !== undefined) {
-    const had = { api: installed.api, private: installed };
-    return differenceOf(had, wanted, otherDifference(had, wanted, isOutdated));
-  }
+    return installed.private === undefined
+      ? msg`the rules for the labeled ports may not persist`
+      : msg`the rules for the private ports may not persist`;
+  if (installed !== undefined)
+    return differenceOf(installed, wanted, otherDifference(installed, wanted, isOutdated));
   if (wanted.private !== undefined) return msg`no port is private`;
+  if (wanted.labeled !== undefined) return msg`a label does not close a port to the internet`;
   return isOutdated && watched === true
     ? msg`another version of the script keeps the drop rule for port ${API_PORT}`
     : msg`the drop rule for port ${API_PORT} may not persist`;

@@ -1,0 +1,93 @@
+/** Reads whether a host's guard closes labeled ports, and which ports its labeled containers publish. */
+
+import type Docker from 'dockerode';
+import { LABELED_LISTS } from '../../../shared/capabilities/port-guard/desired/guard.js';
+import { labeledPorts } from '../../../shared/capabilities/registrar/labels/labeled-ports.js';
+import type { InspectedContainer } from '../../../shared/capabilities/registrar/labels/types.js';
+import { cleanField } from '../../../shared/clean.js';
+import type { LabeledContainer, LabeledPortFacts } from '../../../shared/plan/capability-data/port-guard.js';
+import { registrarSettingsOf } from '../../../shared/topology/registrar-preview.js';
+import type { Topology } from '../../../shared/topology/types.js';
+import { defined } from '../../../shared/values/defined.js';
+import { isInterfaceName } from '../../../shared/values/index.js';
+import { gapFrom } from '../../consul/reading.js';
+import type { Engine } from '../../engine/preflight/docker.js';
+import { nameOf } from '../../host/docker/name.js';
+import type { Sections } from '../../host/script-sections.js';
+import { eachContainer } from '../../probes/container/each-container.js';
+import type { InspectedHost } from '../contract.js';
+import { isHostPort, isPorts, isSource, listIn } from './script-lists.js';
+
+/** Read-only lines that follow those for the private ports, and use their `value_of`. */
+export const LABELED_SCRIPT = `if [ -n "$(value_of closes_labeled)" ]; then
+  if [ "$(value_of labeled)" = "$labeled" ]; then
+    echo labeled=installed
+${Object.values(LABELED_LISTS)
+  .map((name) => `    ${name}=$(value_of ${name}); lines ${name} "$${name}"`)
+  .join('\n')}
+    lines guards_api "$(value_of guards_api)"
+    if labeled_is_set; then echo labeled=set; fi
+    if stored_ports; then lines named_ports "$parsed"; fi
+  else
+    lines foreign_labeled "$(value_of labeled) $(value_of ${LABELED_LISTS.kept})"
+  fi
+fi
+`;
+
+function installedIn(all: Sections): LabeledPortFacts['installed'] {
+  if (!all.has('labeled')) return undefined;
+  const kept = listIn(all, LABELED_LISTS.kept, isHostPort);
+  return {
+    api: all.has('guards_api'),
+    publicPorts: listIn(all, LABELED_LISTS.publicPorts, isPorts),
+    spared: listIn(all, LABELED_LISTS.spared, isPorts),
+    admitted: listIn(all, LABELED_LISTS.admitted, isSource),
+    bridges: listIn(all, LABELED_LISTS.bridges, isInterfaceName),
+    ...(kept.length > 0 && { kept }),
+  };
+}
+
+/** Docker lists only the present ports of a running container, and none of one that shares another's network. */
+const mayPublish = ({ State, Ports, HostConfig }: Docker.ContainerInfo): boolean =>
+  State !== 'running' ||
+  (Ports ?? []).some(({ PublicPort }) => PublicPort !== undefined) ||
+  HostConfig?.NetworkMode?.startsWith('container:') === true;
+
+/** Returns undefined if the containers cannot be read. @throws RaftyardError cancelled */
+async function publishedOn(topology: Topology, engine: Engine): Promise<LabeledContainer[] | undefined> {
+  try {
+    const listed = (await engine.containers()).filter(mayPublish);
+    const inspected = await eachContainer(listed, ({ Id }) => engine.container(Id));
+    // The engine's JSON has no undefined values, which dockerode's types allow.
+    const all = inspected.filter((info) => info !== null) as readonly InspectedContainer[];
+    const options = registrarSettingsOf(topology).variables === false ? { labelsOnly: true as const } : {};
+    return all
+      .map((container) => ({
+        container: cleanField(nameOf(container), 100),
+        isRunning: container.State?.Running === true,
+        ports: labeledPorts(container, all, options),
+      }))
+      .filter(({ ports }) => ports.length > 0)
+      .sort((a, b) => a.container.localeCompare(b.container, 'en', { numeric: true }));
+  } catch (error) {
+    // This passes on a cancellation.
+    gapFrom(error);
+    return undefined;
+  }
+}
+
+/** Returns undefined if the document has no registrar, and the host closes no labeled ports. @param all the output of {@link LABELED_SCRIPT} */
+export async function labeledPortFacts(
+  { topology, engine }: InspectedHost,
+  all: Sections,
+): Promise<LabeledPortFacts | undefined> {
+  const installed = installedIn(all);
+  if (topology.registerContainers === undefined && installed === undefined) return undefined;
+  const published = engine && (await publishedOn(topology, engine));
+  const named = listIn(all, 'named_ports', isHostPort);
+  return {
+    isSet: all.get('labeled')?.includes('set') === true,
+    ...defined({ installed, published }),
+    ...(named.length > 0 && { named }),
+  };
+}
