@@ -1,0 +1,191 @@
+/** The steps that give a host with a registrar its guard, change it and remove it, and the guard in exports. */
+import { describe, expect, it } from 'vitest';
+import { guardFiles, guardLayout } from '../../../src/shared/capabilities/port-guard/desired/guard.js';
+import type { LabeledRules } from '../../../src/shared/desired/labeled-ports.js';
+import { sha256Hex } from '../../../src/shared/digest.js';
+import { exportTopology } from '../../../src/shared/export/index.js';
+import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
+import type {
+  LabeledPortFacts,
+  PrivatePortFacts,
+} from '../../../src/shared/plan/capability-data/port-guard.js';
+import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
+import { planApply } from '../../../src/shared/plan/index.js';
+import type { Plan } from '../../../src/shared/plan/types.js';
+import type { Topology } from '../../../src/shared/topology/types.js';
+import { onEach } from '../plan/moving.js';
+import { deployed, servers } from '../plan/six-hosts.js';
+
+const plain = servers(3);
+const registering: Topology = { ...plain, registerContainers: {} };
+const places = guardLayout(plain.id, plain.workdir);
+const RULES: LabeledRules = {
+  publicPorts: [],
+  spared: ['22'],
+  admitted: ['192.0.2.1', '192.0.2.2', '192.0.2.3'],
+  bridges: [],
+};
+const DB = [
+  {
+    container: 'db',
+    isRunning: false,
+    ports: [
+      { port: 5432, protocol: 'tcp' as const },
+      { port: 80, protocol: 'tcp' as const },
+    ],
+  },
+];
+
+interface Found {
+  readonly rules?: LabeledRules;
+  readonly labeled?: Partial<LabeledPortFacts>;
+  readonly ways?: Partial<PrivatePortFacts>;
+  readonly host?: Partial<ReachableFacts>;
+  readonly isPublic?: boolean;
+}
+
+/** Returns running hosts. With `rules`, they have that guard. */
+function hosts({
+  rules,
+  labeled = { published: [] },
+  ways,
+  host: change,
+  isPublic = true,
+}: Found = {}): Facts {
+  const [script, service] = guardFiles(places, { bridge: 'docker0', api: false, labeled: rules });
+  const files = (rules === undefined ? [] : [script, service, { ...service, path: places.link }]).map(
+    ({ path, mode, content }) => ({ path, mode, sha256: sha256Hex(content) }),
+  );
+  return onEach(deployed(plain), (host) =>
+    host.agent === undefined
+      ? host
+      : {
+          ...host,
+          addresses: host.addresses.map((one) => ({ ...one, private: !isPublic })),
+          workdir: { ...host.workdir, files: [...host.workdir.files, ...files] },
+          containerApi: {
+            bridge: { interface: 'docker0', address: '172.17.0.1' },
+            bridgeTrusted: true,
+            guard: 'missing',
+            watched: rules !== undefined,
+            private: { state: 'missing', bridges: [], sshPort: 22, ...ways },
+            labeled: {
+              isSet: rules !== undefined,
+              ...(rules && { installed: { ...rules, api: false } }),
+              ...labeled,
+            },
+          },
+          ...change,
+        },
+  );
+}
+
+/** Returns the values of a list in each script that a plan writes on the first host. */
+const written = ({ steps }: Plan, list: string): string[] =>
+  steps.flatMap(({ host, action }) =>
+    host === 'docker01' && action.kind === 'file' && action.path === places.script
+      ? (new RegExp(`^${list}='?([^'\n]*)`, 'm').exec(action.content)?.[1] ?? '?')
+      : [],
+  );
+
+const guardSteps = ({ steps }: Plan): boolean[] =>
+  steps.flatMap(({ host, action }) => (host === 'docker01' && action.kind === 'api-guard' ? action.on : []));
+
+const issuesOf = ({ issues }: Plan): string[] =>
+  issues.flatMap(({ host, severity, code }) =>
+    host === 'docker01' && /^(labeled|private)-/.test(code) ? `${severity} ${code}` : [],
+  );
+
+describe('a host with a registrar', () => {
+  it('gets its guard before the registrar starts, and no agent restarts', () => {
+    const plan = planApply({ ...registering, publicPorts: ['8080'] }, hosts());
+    expect(
+      ['public_ports', 'spared_ports', 'labeled_admitted'].flatMap((list) => written(plan, list)),
+    ).toEqual(['8080', '22', RULES.admitted.join(' ')]);
+    const kinds = plan.steps.flatMap(({ host, action }) => (host === 'docker01' ? action.kind : []));
+    expect(kinds.filter((kind) => /^(api-guard|registrar-run|container-)/.test(kind))).toEqual([
+      'api-guard',
+      'registrar-run',
+    ]);
+  });
+
+  it.each<[string, Found, boolean[]]>([
+    ['nothing if it has the rules', {}, []],
+    ['them again if they are missing', { labeled: { isSet: false } }, [true]],
+    [
+      'them without an old address',
+      { rules: { ...RULES, admitted: [...RULES.admitted, '192.0.2.9'] } },
+      [true],
+    ],
+  ])('gets %s', (_, found, steps) => {
+    expect(guardSteps(planApply(registering, hosts({ rules: RULES, ...found })))).toEqual(steps);
+  });
+
+  const listener = (port: number, process: string) => ({
+    protocol: 'udp' as const,
+    address: '0.0.0.0',
+    port,
+    process,
+  });
+  const tunnel = (port: number) => ({
+    tunnels: [{ name: 'vpn', ports: [port], exact: false, carries: 'login' as const, networks: [] }],
+  });
+  const withTunnel = { ...RULES, spared: ['22', '51820'] };
+
+  // biome-ignore format: one case per line
+  it.each<[string, Found, string[]]>([
+    ['every port of sshd', { host: { listeners: [listener(2222, 'sshd')] } }, ['22 2222']],
+    ['the host’s tunnel', { ways: tunnel(51_820), host: { listeners: [listener(51_820, 'wg')] } }, ['22 51820']],
+    ['a container that has begun to carry the login', { rules: RULES, ways: tunnel(51_820), host: { listeners: [listener(51_820, 'docker-proxy')] } }, ['22 51820']],
+    ['that container while this login takes another way', { rules: withTunnel, host: { listeners: [listener(51_820, 'docker-proxy')] } }, []],
+    ['no tunnel that is gone', { rules: withTunnel }, ['22']],
+    ['a program’s new port without a change of the script', { rules: RULES, ways: tunnel(40_000), host: { listeners: [listener(40_000, 'wg')] } }, []],
+  ])('spares %s', (_, found, spared) => {
+    expect(written(planApply(registering, hosts(found)), 'spared_ports')).toEqual(spared);
+  });
+
+  it.each<[string, Found]>([
+    ['systemd', { host: { systemd: false } }],
+    ['a packet filter', { ways: { state: 'impossible' } }],
+  ])('is only named if it lacks %s', (_, found) => {
+    const plan = planApply(registering, hosts({ ...found, labeled: { published: DB } }));
+    expect([guardSteps(plan), issuesOf(plan)]).toEqual([[], ['warning labeled-unguarded']]);
+    expect(plan.issues.filter(({ severity }) => severity === 'blocker')).toEqual([]);
+  });
+});
+
+describe.each<[string, (facts: Facts) => Plan]>([
+  ['a document without the registrar', (facts) => planApply(plain, facts)],
+  ['destroy', (facts) => planDestroy(registering, facts, {})],
+])('%s', (_, planOn) => {
+  // biome-ignore format: one case per line
+  it.each<[string, Found, boolean[], string[], string[]]>([
+    ['removes a guard whose ports nobody uses', {}, [false], [], []],
+    ['keeps a port in use closed', { labeled: { published: DB } }, [true], ['5432/tcp'], ['warning private-kept']],
+    ['keeps all closed if the containers are unknown', { labeled: { named: ['6379/tcp'] } }, [true], ['6379/tcp'], ['warning private-kept']],
+    ['changes nothing the second time', { rules: { ...RULES, kept: ['5432/tcp'] }, labeled: { published: DB } }, [], [], ['warning private-kept']],
+    ['names the ports that open on a host without a public address', { labeled: { published: DB }, isPublic: false }, [false], [], ['warning labeled-released']],
+  ])('%s', (_, found, steps, kept, issues) => {
+    const plan = planOn(hosts({ rules: RULES, ...found }));
+    expect([guardSteps(plan), written(plan, 'kept_ports'), issuesOf(plan)]).toEqual([steps, kept, issues]);
+  });
+});
+
+it('opens a kept port that becomes public', () => {
+  const facts = hosts({ rules: { ...RULES, kept: ['5432/tcp'] }, labeled: { published: DB } });
+  expect(guardSteps(planApply({ ...plain, publicPorts: ['5432'] }, facts))).toEqual([false]);
+});
+
+it.each(['scripts', 'compose', 'ansible'] as const)(
+  'an export as %s closes labeled ports only in format 2',
+  (format) => {
+    const scriptsOf = (version: Topology['version']) =>
+      exportTopology({ ...registering, version, publicPorts: ['8080'] }, format, {}).filter(({ path }) =>
+        path.endsWith('/consul-api-guard.sh'),
+      );
+    expect(scriptsOf(1)).toEqual([]);
+    expect(scriptsOf(2).map(({ content }) => content.match(/^(closes_labeled|public_ports)=.*/gm))).toEqual(
+      plain.hosts.slice(0, 3).map(() => ['closes_labeled=yes', 'public_ports=8080']),
+    );
+  },
+);

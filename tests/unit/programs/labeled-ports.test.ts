@@ -1,0 +1,193 @@
+/** The decisions of the guard's program about labeled ports, and what the probe reads from its rules. */
+import { describe, expect, it } from 'vitest';
+import { parseLabeledPorts } from '../../../src/main/probes/private-ports.js';
+import { guardFiles, guardLayout } from '../../../src/shared/capabilities/port-guard/desired/guard.js';
+import { PRIVATE_NETWORKS } from '../../../src/shared/capabilities/port-guard/desired/labeled-ports.js';
+import type { LabeledRules } from '../../../src/shared/desired/labeled-ports.js';
+import { insideOf, isLinkLocal, isPrivateAddress } from '../../../src/shared/values/index.js';
+import { POSIX_SHELLS, type Shell, StubbedHost } from './stubbed-host.js';
+
+const LAYOUT = guardLayout('0a1b2c3d-0000-4000-8000-000000000000', '/opt/consul');
+const RULES: LabeledRules = {
+  publicPorts: ['8000-8099'],
+  spared: ['22'],
+  admitted: ['192.0.2.1'],
+  bridges: [],
+};
+const STORED = '/var/lib/raftyard-ports-0a1b2c3d';
+const STATE = `/run/${LAYOUT.name}.ports`;
+
+/** Keeps the rules of the labeled ports' table in a file. It can hold no table. */
+const NFT = `case $* in
+  *raftyard_api* | *raftyard_private* | -c* | monitor) exit 1 ;;
+  *list*) cat /run/nft ;;
+  '-f -') sed -n 's/^add rule inet [^ ]* [a-z]* //p' >/run/new; mv /run/new /run/nft ;;
+  delete*) rm /run/nft ;;
+esac`;
+
+const tables = (file: string): string => `case $4:$5 in
+  -S:) cat ${file}.jump ${file}; true ;;
+  -S:raftyard_labeled*) [ -e ${file} ] ;;
+  -C:*) grep -qs -e "-A $5 " ${file}.jump ;;
+  -I:*) shift 4; echo "-A $*" >>${file}.jump ;;
+  -D:*) rm ${file}.jump ;;
+  *) exit 1 ;;
+esac`;
+
+const socket = (protocol: string, local: string, program?: string): string =>
+  `${protocol} LISTEN 0 128 ${local} *:* ${program === undefined ? '' : `users:(("${program}",pid=7,fd=3))`}\n`;
+
+function hostWith(shell: Shell, stored: string, stubs: Record<string, string | null> = {}) {
+  const host = new StubbedHost(shell);
+  const install = (labeled: LabeledRules | undefined): void =>
+    host.write(LAYOUT.script, guardFiles(LAYOUT, { bridge: 'docker0', api: false, labeled })[0].content);
+  install(RULES);
+  for (const path of ['/run/sockets', '/proc/net/if_inet6']) host.write(path, '');
+  host.write(STORED, `ports ${stored} end\n`);
+  host.stub({
+    nft: NFT,
+    ss: 'cat /run/sockets',
+    iptables: tables('/run/v4'),
+    ip6tables: tables('/run/v6'),
+    'iptables-restore': 'grep ^-A >/run/v4 || rm /run/v4',
+    'ip6tables-restore': 'grep ^-A >/run/v6 || rm /run/v6',
+    ...stubs,
+  });
+  const run = async (...args: string[]) => (await host.run(LAYOUT.script, args)).code;
+  const lines = (name: string): string[] =>
+    [`${name}.jump`, name].flatMap((file) => (host.read(`/run/${file}`) ?? '').split('\n'));
+  /** Returns the ports that the probe finds closed. */
+  const closed = (): string => {
+    const all = new Map([
+      ['labeled-nft', lines('nft').map((line) => `raftyard_labeled_0a1b2c3d ${line}`)],
+      ['labeled-iptables', lines('v4')],
+      ['labeled-ip6tables', lines('v6')],
+    ]);
+    const ports = parseLabeledPorts(all)?.flatMap((rules) => rules.closed) ?? [];
+    return ports.map(({ port, protocol }) => `${port}/${protocol}`).join(' ');
+  };
+  /** Runs the service. `rounds` has the branches of a `case` on the number of the round, and the last must exit with 1. */
+  const watch = (rounds: string) => {
+    host.stub({
+      sleep: `send() { printf '%s\\n' "$1" >${LAYOUT.pipe}; }
+        await() { for _ in $(seq 400); do if eval "$1"; then return; fi; sleep 0.05; done; }
+        echo >>/run/rounds
+        case $(($(wc -l </run/rounds))) in ${rounds} esac`,
+    });
+    return host.run(LAYOUT.script, ['--watch']);
+  };
+  return { host, install, run, closed, watch };
+}
+
+describe.each(POSIX_SHELLS)('under %s, the labeled ports', (shell) => {
+  it.each([
+    ['nft', {}],
+    ['iptables', { nft: null }],
+  ])('close with %s after a reboot, except the public ones and those of SSH', async (_, stubs) => {
+    const { host, install, run, closed } = hostWith(
+      shell,
+      '22/tcp 443/udp 5432/tcp 53/udp 80/tcp 8080/tcp',
+      stubs,
+    );
+    expect([await run('--check'), await run(), await run('--check')]).toEqual([1, 0, 0]);
+    expect(closed()).toBe('5432/tcp 53/udp');
+    install({ ...RULES, publicPorts: ['53'] });
+    expect([await run('--check'), await run(), closed()]).toEqual([1, 0, '5432/tcp 8080/tcp']);
+    install({ ...RULES, kept: ['5432/tcp'] });
+    expect([await run(), closed()]).toEqual([0, '5432/tcp']);
+    install(undefined);
+    expect([await run(), closed(), host.read(STORED), host.read(STATE)]).toEqual([
+      0,
+      '',
+      undefined,
+      undefined,
+    ]);
+  });
+
+  it('close only for translated packets where a program or the kernel listens', async () => {
+    const { host, run, closed } = hostWith(shell, '2222/tcp 2222/udp 51820/udp 53/udp 5432/tcp 6379/tcp');
+    const sockets = [
+      socket('tcp', '[::]:2222', 'sshd'),
+      socket('udp', '0.0.0.0:51820'),
+      socket('udp', '127.0.0.53%lo:53', 'systemd-resolve'),
+      socket('tcp', '[::1]:6379', 'redis'),
+      socket('tcp', '*:5432', 'docker-proxy'),
+    ];
+    host.write('/run/sockets', sockets.join(''));
+    await run();
+    expect(closed()).toBe('5432/tcp 6379/tcp 2222/udp 53/udp');
+    expect(host.read('/run/nft')).toContain(
+      'ct status dnat meta l4proto tcp ct original proto-dst { 2222, 5432, 6379 }',
+    );
+  });
+
+  it.each([
+    ['stay open to a program if the sockets cannot be read', 'exit 1', ''],
+    [
+      'close although ss misses the owner of a new proxy',
+      `[ -e /run/read ] && echo '${socket('tcp', '*:5432', 'docker-proxy')}' || echo '${socket('tcp', '*:5432')}'; : >/run/read`,
+      '5432/tcp',
+    ],
+  ])('%s', async (_, ss, expected) => {
+    const { run, closed } = hostWith(shell, '5432/tcp', { ss });
+    expect([await run(), closed()]).toEqual([0, expected]);
+  });
+
+  it('follow the registrar, but only if it sends nothing but ports', async () => {
+    const { host, run, closed, watch } = hostWith(shell, '5432/tcp');
+    await run();
+    const bad = [
+      'ports 1/tcp',
+      'ports 0/tcp end',
+      'ports 65536/tcp end',
+      'ports 1-9/tcp end',
+      'ports 1/sctp end',
+      'ports * end',
+      'ports 1/tcp; flush ruleset end',
+    ];
+    const { stderr, calls } = await watch(
+      `1) ${bad.map((line) => `send '${line}'`).join('; ')}; send 'ports 6379/tcp 6379/tcp 53/udp end'; await 'grep -q 6379 ${STORED}'; exit 1 ;;`,
+    );
+    expect(stderr.match(/something other than ports/g)).toHaveLength(bad.length);
+    expect(calls.filter((call) => call === 'nft -f -')).toHaveLength(1);
+    expect([closed(), host.read(STORED)]).toEqual(['6379/tcp 53/udp', 'ports 6379/tcp 53/udp end\n']);
+  });
+
+  it('are remembered although no new file fits on the disk', async () => {
+    const { host, run, closed, watch } = hostWith(shell, '5432/tcp 5433/tcp', { cp: 'exit 1' });
+    await run();
+    await watch(
+      `1) send 'ports 6379/tcp end'; await 'grep -q 6379 ${STORED}'; rm /run/nft ${STATE}; exit 1 ;;`,
+    );
+    expect(host.read(STORED)).toMatch(/^ports 6379\/tcp end\n./);
+    expect([await run(), closed()]).toEqual([0, '6379/tcp']);
+  });
+
+  it('yield to a program that takes a free one, without the registrar', async () => {
+    const { run, closed, watch } = hostWith(shell, '2222/tcp 5432/tcp');
+    await run();
+    await watch(
+      `5) echo '${socket('tcp', '*:2222', 'sshd')}' >/run/sockets ;; 6) await '! grep -q "dport . 2222" /run/nft'; exit 1 ;;`,
+    );
+    expect(closed()).toBe('5432/tcp');
+  });
+
+  it('cost one look at the sockets a minute while their containers run', async () => {
+    const { host, run, watch } = hostWith(shell, '5432/tcp');
+    host.write('/run/sockets', socket('tcp', '*:5432', 'docker-proxy'));
+    await run();
+    const { calls } = await watch(`46) send 'ports  end'; await 'grep -q "ports  end" ${STORED}'; exit 1 ;;`);
+    const count = (options: string): number =>
+      calls.filter((call) => call.startsWith(`ss ${options}`)).length;
+    // The first two rounds, and then every fifteenth.
+    expect([count('-lntue'), count('-lntup')]).toEqual([4, 1]);
+  });
+});
+
+it('admits exactly the private and link-local addresses', () => {
+  const isAdmitted = insideOf(PRIVATE_NETWORKS);
+  const ipv4 = Array.from({ length: 1 << 16 }, (_, index) => `${index >> 8}.${index & 255}.0.1`);
+  const ipv6 = Array.from({ length: 1 << 12 }, (_, index) => `${(index << 4).toString(16)}::1`);
+  const isPrivate = (address: string): boolean => isPrivateAddress(address) || isLinkLocal(address);
+  expect([...ipv4, ...ipv6].filter((address) => isAdmitted(address) !== isPrivate(address))).toEqual([]);
+});
