@@ -97,7 +97,8 @@ module.exports = {
     only('text', text, [text, '^src/shared/group-by']),
     only('availability', '^src/shared/availability', [text, '^src/shared/errors']),
     only('errors-alone', '^src/shared/errors', [text]),
-    only('values', '^src/shared/values/', ['^src/shared/values/', ...npm('ipaddr\\.js')]),
+    only('user-files', '^src/shared/user-files', ['^src/shared/errors', ground, ...npm('@exodus/bytes')]),
+    only('values', '^src/shared/values/', ['^src/shared/(values/|group-by)', ...npm('ipaddr\\.js')]),
     only('versions', '^src/shared/versions/', [ground]),
     only(
       'topology',
@@ -260,13 +261,13 @@ module.exports = {
     only(
       'live',
       ['^src/shared/live/(?!rules/|survey)', capability('live')],
-      ['^src/shared/(live/|clean|shell/quote)', capability('live'), ground, ...npm('zod')],
+      ['^src/shared/(live/|clean|shell/quote)', capability('live'), ground, ...npm('zod', 'fast-equals')],
     ),
     // They share some findings with the plan.
     only('rules', '^src/shared/live/(rules/|survey)', [
       '^src/shared/(live|plan|desired|consul|snapshots)/',
       ground,
-      ...npm('zod'),
+      ...npm('zod', 'fast-equals'),
     ]),
     only('settled', '^src/shared/settled/', ['^src/shared/(settled|live|plan|topology)/', ground]),
     only('doctor', '^src/shared/doctor/', [
