@@ -17,6 +17,7 @@ import { keptSecuritySetting } from './kept-security.js';
 import { type Fields, fields, list as listOf } from './lenient.js';
 import { muteSetting } from './mute.js';
 import { privatePortsSetting } from './private-ports.js';
+import { publicPortsSetting } from './public-ports.js';
 import { pullSetting } from './pull.js';
 import { registerContainersSetting } from './register-containers.js';
 import { defaultsSetting, ignoredSwitch } from './retired.js';
@@ -192,6 +193,7 @@ export const SETTINGS = {
   }),
   networks: networksSetting,
   privatePorts: privatePortsSetting,
+  publicPorts: publicPortsSetting,
   wanServices: flag({
     onChange: 'restart',
     section: 'network',
