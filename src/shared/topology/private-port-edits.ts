@@ -20,9 +20,16 @@ function isAliased(text: string, path: DocumentPath): boolean {
   return isAlias(node) || (isCollection(node) && node.anchor !== undefined);
 }
 
+/** Returns a document that spells out the ports that are private by default, which a written list would otherwise replace. */
+const withDefaultPorts = (text: string): string =>
+  edit(text, (document) => {
+    const byDefault = list(document.defaultAt(PATH)).map(String);
+    if (document.get(PATH) === undefined && byDefault.length > 0) document.set(PATH, byDefault);
+  });
+
 /** Returns a document whose `privatePorts` also has these entries. A private port cannot be public. */
 export const withPrivatePorts = (text: string, entries: readonly string[]): string =>
-  edit(withoutPublicPorts(text, entries), (document) => {
+  edit(withDefaultPorts(withoutPublicPorts(text, entries)), (document) => {
     const written = list(document.get(PATH)).map(writtenPort);
     const missing = entries.filter(
       (entry) => !written.includes(entry) && !coversPort(written, Number(entry)),
@@ -37,7 +44,7 @@ export const withPrivatePorts = (text: string, entries: readonly string[]): stri
  * @throws RaftyardError `usage` if the document would not accept them
  */
 export function withAdmitted(text: string, port: string, typed: readonly string[]): string {
-  const document = TopologyDocument.open(withoutPublicPorts(text, [port]));
+  const document = TopologyDocument.open(withDefaultPorts(withoutPublicPorts(text, [port])));
   const written = list(document.get(PATH));
   const own = written.filter((entry) => writtenPort(entry) === port);
   const admitted = own.flatMap(sourcesOf);
@@ -67,7 +74,7 @@ export function withAdmitted(text: string, port: string, typed: readonly string[
  * @throws RaftyardError `usage` if a range or `consul` would keep it private. Those also stand for other ports.
  */
 export function withoutPrivatePort(text: string, port: string): string {
-  const written = list(TopologyDocument.open(text).get(PATH)).map(writtenPort);
+  const written = list(TopologyDocument.open(withDefaultPorts(text)).get(PATH)).map(writtenPort);
   const covers = (entry: string): boolean =>
     overlapsPorts(port, entry === CONSUL_ENTRY ? AGENT_PORTS : [entry]);
   const isSinglePort = (entry: string): boolean => /^\d+$/.test(entry);

@@ -19,9 +19,6 @@ import { network } from './settings-networks.js';
 import { show } from './text.js';
 import { refuse } from './text-shape.js';
 
-/** What `init` and the window write. */
-export const NEW_PRIVATE_PORTS = [CONSUL_ENTRY];
-
 /** A private port or range that also admits some addresses and networks outside the cluster. */
 export interface Opening {
   readonly port: string;

@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
+import { withPortLines } from '../../../src/renderer/features/topology/inspector/private-ports.js';
 import { withValues } from '../../../src/renderer/lib/hint-edits.js';
 import { mergeVersions } from '../../../src/shared/features/pull/file.js';
 import { mergeDocuments } from '../../../src/shared/features/pull/index.js';
@@ -17,6 +18,11 @@ import {
   serialiseTopology,
 } from '../../../src/shared/topology/index.js';
 import { pendingChanges } from '../../../src/shared/topology/pending-changes.js';
+import {
+  withAdmitted,
+  withoutPrivatePort,
+  withPrivatePorts,
+} from '../../../src/shared/topology/private-port-edits.js';
 import { setSecure } from '../../../src/shared/topology/secure-edits.js';
 
 const CLUSTER = `id: 5b0d7a52-93f4-4e0b-8a7c-d1e2f3a4b5c6
@@ -179,6 +185,25 @@ describe('an edit of secure', () => {
       ...FULLY_SECURED,
       gossip: false,
     });
+  });
+});
+
+describe('an edit of privatePorts', () => {
+  it('keeps the default beside a new port', () => {
+    expect(topologyOf(withPrivatePorts(two(), ['5432'])).privatePorts).toEqual(['consul', '5432']);
+    expect(topologyOf(withAdmitted(two(), '5432', ['192.0.2.50'])).privatePorts).toEqual([
+      'consul',
+      { port: '5432', from: ['192.0.2.50'] },
+    ]);
+    expect(topologyOf(withPrivatePorts(one(), ['5432'])).privatePorts).toEqual(['5432']);
+  });
+
+  it('writes the off value when no port is left', () => {
+    for (const text of [
+      withPortLines(two(), '', ['privatePorts']),
+      withoutPrivatePort(two('privatePorts: [5432]\n'), '5432'),
+    ])
+      expect(settingsOf(text)).toEqual({ raftyard: 2, privatePorts: [] });
   });
 });
 

@@ -2,6 +2,7 @@
 
 import { NumberInput, Select, Switch, Textarea, TextInput } from '@mantine/core';
 import { type CSSProperties, type ReactNode, useId } from 'react';
+import { effectiveAt } from '../../../../shared/topology/defaults.js';
 import { writtenAt } from '../../../../shared/topology/index.js';
 import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
@@ -134,12 +135,13 @@ export function LinesField({ store, fallback = [], ...field }: LinesFieldProps) 
 
 /** Edits the private ports, one entry per line. */
 export function PortsField(field: FieldProps & { readonly placeholder: string }) {
+  const ports = useDocument((state) => effectiveAt(state.shown.value, field.path));
   return (
     <TextareaField
       {...field}
       minRows={3}
       maxRows={8}
-      value={portsToLines(useWritten(field.path))}
+      value={portsToLines(ports)}
       normalise={(lines) => portsToLines(linesToPorts(lines))}
       commit={(lines) => rename(field.path, (text) => withPortLines(text, lines, field.path))}
     />

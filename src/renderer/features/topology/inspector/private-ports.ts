@@ -26,7 +26,8 @@ export const withPortLines = (text: string, lines: string, path: DocumentPath): 
     const entries = linesToPorts(lines);
     const [before, after] = [list(document.get(path)).map(lineOf), entries.map(lineOf)];
     // An empty list differs from an absent key.
-    if (entries.length === 0 && before.length === 0) return;
+    const hasDefault = list(document.defaultAt(path)).length > 0;
+    if (entries.length === 0 && before.length === 0 && !hasDefault) return;
     if (entries.length === 0 || before.length === 0) return document.set(path, entries);
     const shared = Math.min(before.length, after.length);
     let end = 0;
