@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { firstService } from '../../../src/shared/capabilities/registrar/labels/first-service.js';
-import { clusterValues } from '../../../src/shared/features/pull/values.js';
+import { clusterValues, spellingFor } from '../../../src/shared/features/pull/values.js';
 import type { LabeledPortFacts } from '../../../src/shared/plan/capability-data/port-guard.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
@@ -28,7 +28,7 @@ describe('in a document', () => {
   it('an empty list differs from an absent key, also when it is written again or pulled', () => {
     const empty = topologyWith('publicPorts: []');
     expect(readTopology(serialiseTopology(empty)).topology?.publicPorts).toEqual([]);
-    expect(clusterValues(empty)['publicPorts']).toEqual([]);
+    expect(clusterValues(empty, spellingFor(empty))['publicPorts']).toEqual([]);
     expect(topologyWith()).not.toHaveProperty('publicPorts');
   });
 
@@ -47,7 +47,7 @@ describe('in a document', () => {
 });
 
 describe('an edit', () => {
-  const TEXT = 'name: shop\npublicPorts:\n  - 8080 # the site\n  - 7000-7099\n';
+  const TEXT = 'raftyard: 1\nname: shop\npublicPorts:\n  - 8080 # the site\n  - 7000-7099\n';
 
   it('writes the key even if no port stays open, and keeps it when the last port closes', () => {
     expect(parse(withPublicPorts('name: shop\n', [])).publicPorts).toEqual([]);

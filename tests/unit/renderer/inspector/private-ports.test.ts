@@ -40,5 +40,5 @@ it.each([
 
 it.each(['privatePorts', 'publicPorts'])('leaves an empty list when the lines of %s are deleted', (key) => {
   expect(parse(withPortLines(`${key}: [8080]\n`, ' \n', [key]))).toEqual({ [key]: [] });
-  expect(withPortLines('name: shop\n', ' \n', [key])).toBe('name: shop\n');
+  expect(withPortLines('raftyard: 1\n', ' \n', [key])).toBe('raftyard: 1\n');
 });
