@@ -126,7 +126,9 @@ export function SettingField({ path, notes = [] }: SettingFieldProps) {
           value={asText(written) || asText(fallback)}
           data={Object.entries(field.choices).map(([value, { label }]) => ({ value, label: say(label) }))}
           // Format 1 spells out its choices.
-          onChoose={(value) => write(path, value === fallback && formatOf(document) === 2 ? undefined : value)}
+          onChoose={(value) =>
+            write(path, value === fallback && formatOf(document) === 2 ? undefined : value)
+          }
         />
       );
     case 'yes-no':
