@@ -229,7 +229,7 @@ describe('the text editor', () => {
     await editor.getByText('node2b').waitFor({ state: 'detached' });
     const text = readFileSync(file.path, 'utf8');
     await saved(app, file);
-    expect(readFileSync(file.path, 'utf8')).toContain('# Every server gets the same flags');
+    expect(readFileSync(file.path, 'utf8')).toContain('# Agents do not contact HashiCorp');
     expect(text).toContain('name: node2');
   });
 });
