@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Answer, Question } from '../../shared/ipc/index.js';
 import type { NewClusterQuestion } from '../../shared/live/identity.js';
-import type { Message, Text } from '../../shared/text/index.js';
+import type { Message } from '../../shared/text/index.js';
 import type { SecretOptions } from '../engine/types.js';
 import type { ConnectorPrompts, Consent, ConsentQuestion, SecretQuestion } from '../host/types.js';
 import { formsOf, readPassphrase } from '../store/secrets/passphrase-file.js';
@@ -93,10 +93,6 @@ export class Questions implements ConnectorPrompts {
     await this.#ask({ kind: 'held-login', ...login }, ended);
   }
 
-  warn(text: Text): void {
-    this.#outbox.send('connection:warning', { text });
-  }
-
   async secret(question: SecretQuestion): Promise<string | null> {
     const once = question.boundTo === undefined;
     const name = nameOf(question);
@@ -164,10 +160,10 @@ export class Questions implements ConnectorPrompts {
         onAsked?.();
         return false;
       },
-      consent: async ({ optional }) => {
+      consent: async () => {
         onAsked?.();
         // The window asks when the cluster is opened.
-        return optional === true ? 'refused' : 'nobody';
+        return 'nobody';
       },
       secret: async (question) => {
         onAsked?.();

@@ -7,6 +7,7 @@ import type { HostRuntime } from '../topology/runtime.js';
 import type { SecurePart } from '../topology/secure-parts.js';
 import type { FirewallMode, Role } from '../topology/types.js';
 import type { FileSettings } from './file-settings.js';
+import type { DesiredLabeledPorts, LabeledRules } from './labeled-ports.js';
 
 export interface DesiredFile {
   /** Absolute path on the host. */
@@ -113,7 +114,7 @@ export interface DesiredContainer {
   readonly logOptions?: Readonly<Record<string, string>>;
   /** The host's `runtime`, whose variables and mounts are also in `env` and `mounts`. */
   readonly runtime?: HostRuntime;
-  /** Path of the secret file that an entrypoint checks at every start; absent without `checkSecrets`. A plan does not compare it. */
+  /** Path of the secret file that an entrypoint checks at every start; absent if the cluster has no secrets. A plan does not compare it. */
   readonly checkedFile?: string;
   readonly networkMode: 'host';
   /** With `userns-remap`, Docker allows host networking only for containers in the host's user namespace. */
@@ -228,6 +229,10 @@ export interface DesiredNode {
   readonly containerApi?: { readonly bridge: string };
   /** Present if the document has `privatePorts`. */
   readonly privatePorts?: DesiredPrivatePorts;
+  /** Present if the document has a registrar. */
+  readonly labeledPorts?: DesiredLabeledPorts;
+  /** The document's list, which also applies to a host that has lost its registrar. */
+  readonly publicPorts?: readonly string[];
   readonly firewall: DesiredFirewall;
 }
 
@@ -269,6 +274,7 @@ export interface GuardSettings {
   readonly bridge: string;
   readonly api: boolean;
   readonly private?: PrivateRules | undefined;
+  readonly labeled?: LabeledRules | undefined;
 }
 
 /** Where an agent listens. */

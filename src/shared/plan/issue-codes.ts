@@ -16,6 +16,9 @@ export type IssueCode =
   | ErrorCode
   | AdoptionIssueCode
   | PortGuardIssueCode
+  | 'labeled-ports-close'
+  | 'labeled-ports-open'
+  | 'public-ports-needed'
   | DockerInstallIssueCode
   | EffectIssueCode
   | RestartIssueCode
@@ -25,6 +28,7 @@ export type IssueCode =
   | 'adopted-beyond'
   | 'adopted-data'
   | 'adopted-stays'
+  | 'agent-public'
   | 'agent-unreadable'
   | 'api-exposed'
   | 'api-exposed-ports'
@@ -34,6 +38,7 @@ export type IssueCode =
   | 'at-next-re-creation'
   | 'autopilot-unknown'
   | CaIssueCode
+  | 'choice-omitted'
   | 'cluster-missing'
   | 'cluster-remains'
   | 'config-adopted'
@@ -193,6 +198,7 @@ export type IssueCode =
   | 'secrets-needed'
   | 'secrets-reused'
   | 'secure-adopted'
+  | 'secure-unstated'
   | 'secure-version'
   | 'server-needed'
   | 'services-adopted'

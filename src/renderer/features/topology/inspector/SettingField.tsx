@@ -1,8 +1,9 @@
 /** Inspector fields for the settings that shared/topology/settings.ts declares. */
 
-import { Autocomplete } from '@mantine/core';
+import { Autocomplete, TextInput } from '@mantine/core';
 import { type Message, msg } from '../../../../shared/text/index.js';
 import { defaultAt } from '../../../../shared/topology/defaults.js';
+import { formatOf } from '../../../../shared/topology/format.js';
 import { type DocumentPath, writtenAt } from '../../../../shared/topology/index.js';
 import { effectText } from '../../../../shared/topology/setting-effects.js';
 import { helpText } from '../../../../shared/topology/setting-kinds.js';
@@ -19,6 +20,7 @@ import {
   TextField,
   useWritten,
 } from './inputs.js';
+import styles from './inspector.module.css';
 import { Field, type FieldProps } from './Panel.js';
 import { SECTIONS, type SectionName, settingAt } from './settings.js';
 
@@ -37,6 +39,33 @@ function SuggestingField({
   return (
     <Field {...field}>
       {(input) => <Autocomplete {...input} {...draft} data={suggestions} filter={({ options }) => options} />}
+    </Field>
+  );
+}
+
+/** Shows the limit that applies, so that an empty field always means that there is none. */
+function LogLimitField({
+  fallback,
+  placeholder,
+  ...field
+}: FieldProps & { readonly fallback: unknown; readonly placeholder: string }) {
+  const limit = useWritten(field.path) ?? fallback;
+  const draft = useDraft(limit === false ? '' : asText(limit), (typed) => {
+    const next = typed === '' ? false : typed;
+    write(field.path, next === fallback ? undefined : next);
+  });
+  return (
+    <Field {...field}>
+      {(input) => (
+        <TextInput
+          {...input}
+          {...draft}
+          onChange={(event) => draft.onChange(event.currentTarget.value)}
+          className={styles.mono}
+          placeholder={placeholder}
+          autoComplete="off"
+        />
+      )}
     </Field>
   );
 }
@@ -96,7 +125,10 @@ export function SettingField({ path, notes = [] }: SettingFieldProps) {
           {...common}
           value={asText(written) || asText(fallback)}
           data={Object.entries(field.choices).map(([value, { label }]) => ({ value, label: say(label) }))}
-          onChoose={(value) => write(path, value)}
+          // Format 1 spells out its choices.
+          onChoose={(value) =>
+            write(path, value === fallback && formatOf(document) === 2 ? undefined : value)
+          }
         />
       );
     case 'yes-no':
@@ -114,6 +146,8 @@ export function SettingField({ path, notes = [] }: SettingFieldProps) {
     case 'text': {
       if (field.suggestions !== undefined)
         return <SuggestingField {...common} suggestions={field.suggestions} />;
+      if (path[0] === 'logLimit')
+        return <LogLimitField {...common} fallback={fallback} placeholder={placeholder} />;
       const commit = (text: string): void =>
         write(
           path,
