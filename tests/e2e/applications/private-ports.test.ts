@@ -14,7 +14,10 @@ import { findings } from '../axe.js';
 import { appOnRange } from '../fixture.js';
 import { QuestionDialogs } from '../pages/questions.js';
 
-const it = appOnRange(() => ({ servers: 1, change: (text) => `${text}registerContainers: true\n` }), 'test');
+const it = appOnRange(
+  () => ({ servers: 1, change: (text) => `${text}registerContainers: { variables: false }\n` }),
+  'test',
+);
 
 more.describe('on rented servers', () => {
   beforeAll(rentServers);

@@ -124,7 +124,13 @@ export class ResolverCluster {
 
   /** Returns the document with changed DNS settings. */
   withDns(change: Partial<DnsOptions>): Topology {
-    const released = { containers: true, hosts: false, upstream: [], search: ['service.consul'] };
+    const released = {
+      containers: true,
+      restartDocker: true,
+      hosts: false,
+      upstream: [],
+      search: ['service.consul'],
+    };
     return { ...this.topology, dns: { ...released, ...this.topology.dns, ...change } };
   }
 

@@ -3,7 +3,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { desiredNodes } from '../../../src/shared/desired/index.js';
+import { desiredNodes, secretGuardPath } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { changeCount, planApply } from '../../../src/shared/plan/index.js';
@@ -64,6 +64,14 @@ const secretsOf = ({ digests }: Recorded) => ({
   digest: (template: string) => digests[sha256Hex(template)] ?? undefined,
 });
 
+/** Returns the hosts whose agents have secrets, and no entrypoint that checks them. */
+const withoutSecretCheck = ({ topology, facts }: Recorded): string[] =>
+  desiredNodes(topology).flatMap(({ host, secret }) => {
+    const found = facts[host];
+    const isChecked = found?.reachable === true && found.containers.some(({ secretCheck }) => secretCheck);
+    return secret === undefined || isChecked ? [] : host;
+  });
+
 describe.each(VERSIONS)('a cluster deployed by %s', (version) => {
   it.each(readdirSync(join(FOLDER, version)))(
     'plans no changes, except for updating our programs on its hosts: %s',
@@ -77,10 +85,12 @@ describe.each(VERSIONS)('a cluster deployed by %s', (version) => {
       const { topology } = cluster;
       const changes = plan.steps.filter(changesHost);
       const others = changes.filter((step) => !updatesProgram(topology, step));
-      // A host that changes also gets today's wording of its start script.
-      const reworded = version === 'd4b97d6e' && form === 'applications.json' ? topology.hosts : [];
-      expect(others.map(({ action }) => action)).toMatchObject(
-        reworded.map(() => ({ kind: 'file', path: '/opt/consul/consul-start.sh' })),
+      // Files are written while the agents run. A host that changes also gets today's wording of its start script.
+      expect(others.map(({ host, action }) => [host, action.kind === 'file' && action.path])).toEqual(
+        withoutSecretCheck(cluster).flatMap((host) => [
+          [host, `${topology.workdir}/consul-start.sh`],
+          [host, secretGuardPath(topology.workdir)],
+        ]),
       );
       // The guard has a step for its script, and one for its rules.
       if (LATEST.includes(version)) expect(changeCount(plan)).toBe(3 * topology.hosts.length);

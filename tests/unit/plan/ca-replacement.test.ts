@@ -111,7 +111,7 @@ class Cluster {
       },
       workdir: {
         ...found.workdir,
-        files: [...found.workdir.files.filter(({ path }) => !path.includes('.secret')), ...files],
+        files: [...found.workdir.files, ...files],
         ...(this.due.has(host) && {
           restartDue: { container: containers[0]?.id, startedAt: 'then', inForce: {} },
         }),

@@ -69,7 +69,7 @@ function cluster(change: (host: ReachableFacts, server: boolean) => ReachableFac
         agent: { ...host.agent, gossip: STAGES[3], tls, acl: { enabled: true, deny: true } },
         workdir: {
           ...host.workdir,
-          files: [...host.workdir.files.filter(({ path }) => !path.includes('.secret')), ...files],
+          files: [...host.workdir.files, ...files],
         },
       } as ReachableFacts;
       return [name, change(whole, role === 'server')];

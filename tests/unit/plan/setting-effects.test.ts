@@ -41,7 +41,7 @@ const VALUES: Record<Exclude<Key, 'dns' | 'autopilot' | 'installDocker'>, readon
   longCertificates: [undefined, true],
   'dns.containers': [undefined, true],
   'dns.resolver': [undefined, true],
-  'dns.restartDocker': [undefined, false],
+  'dns.restartDocker': [undefined, true],
   'dns.localUpstream': [undefined, true],
   'dns.shortNames': [undefined, false],
   'dns.watchdog': [undefined, false],
@@ -175,7 +175,7 @@ describe.each(leavesOf(SETTINGS))('a change of %s', (key, { onChange }) => {
         const after = documentWith({ ...written, [key]: to });
         const facts = deployedWith(
           before,
-          key === 'dns.restartDocker' && from === false ? { workloads: ['db'] } : {},
+          key === 'dns.restartDocker' && from === undefined ? { workloads: ['db'] } : {},
         );
         const plan = planOf(after, inspectedFor(after, before, facts));
         const found = plan.issues.filter(({ severity }) => severity !== 'note').map(({ code }) => code);

@@ -66,8 +66,8 @@ export function withExportedScript(node: DesiredNode, facts: Facts): DesiredNode
   const digest = digestAt(found, script.path);
   // A start script is composed when its content is first read.
   if (digest === undefined || digest === sha256Hex(script.content)) return node;
-  const content = [exportedScript(node), exportedScript(node, [])].find(
-    (exported) => exported !== undefined && sha256Hex(exported) === digest,
-  );
-  return content === undefined ? node : { ...node, files: [{ ...script, content }, ...others] };
+  const content = exportedScript(node);
+  return content === undefined || sha256Hex(content) !== digest
+    ? node
+    : { ...node, files: [{ ...script, content }, ...others] };
 }
