@@ -10,7 +10,7 @@ import { cluster } from './support.js';
 
 const on = cluster({
   deploy: false,
-  dns: { containers: false, resolver: true, hosts: false, upstream: [], search: [] },
+  dns: { containers: false, resolver: true, shortNames: false, hosts: false, upstream: [], search: [] },
 });
 
 const document = (): Topology => firstNodes(on.life.plain, 1);

@@ -7,7 +7,7 @@ import { cluster } from './support.js';
 
 const on = cluster({
   secure: FULLY_SECURED,
-  dns: { containers: true, hosts: false, upstream: [], search: ['service.consul'] },
+  dns: { containers: true, hosts: false, upstream: [], search: [] },
 });
 
 const startTimes = (): Promise<string[]> =>

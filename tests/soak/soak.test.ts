@@ -55,9 +55,10 @@ beforeAll(async () => {
     resolver: true as const,
     hosts: false,
     upstream,
-    search: ['service.consul'],
+    shortNames: false,
+    search: [],
   };
-  topology = await rangeDocument({ ...ALL, ...STEADY_LEADER, registerContainers: {}, dns });
+  topology = await rangeDocument({ ...ALL, ...STEADY_LEADER, registerContainers: { variables: false }, dns });
   await preparePracticeHosts(topology);
   await deploy();
 });

@@ -297,15 +297,9 @@ export function startScript(input: ScriptInput): string {
   return `${lines.join('\n')}\n`;
 }
 
-/**
- * Returns the start script of an export; undefined if that is the one that apply writes. Apply checks the Raft log
- * itself, and the text of its script is part of the plans that releases saved.
- * @param logCheck empty for the script of an earlier release
- */
-export function exportedScript(
-  desired: DesiredNode,
-  logCheck = refuseIgnoredWal(desired),
-): string | undefined {
+/** Returns the start script of an export; undefined if that is the one that apply writes. Apply checks the Raft log itself. */
+export function exportedScript(desired: DesiredNode): string | undefined {
+  const logCheck = refuseIgnoredWal(desired);
   const { clusterId, clusterName, node, role, image, container, volume, secret, workdir, files } = desired;
   if (logCheck.length === 0) return undefined;
   const input = { clusterId, clusterName, node, role, image, container, workdir, logCheck };

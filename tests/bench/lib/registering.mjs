@@ -38,7 +38,7 @@ export async function applyRegisteringCluster(hosts, rangeTopology) {
   const text = rangeTopology(range.name, { firewall: 'leave', servers: 1, clients: 1 });
   writeFileSync(
     document,
-    `${text}secure: { gossip: true, tls: true, acl: true }\nregisterContainers: true\n`,
+    `${text}secure: { gossip: true, tls: true, acl: true }\nregisterContainers: { variables: false }\n`,
   );
   writeFileSync(passphrase, randomUUID(), { mode: 0o600 });
   await hosts.bare();

@@ -141,7 +141,15 @@ export async function resolverPart(hosts, rounds, rangeTopology) {
     return raftyard(['apply', document, '--yes']);
   };
   const rollingUpdates = async (dns) => {
-    await apply({ dns: { containers: true, upstream: [hosts.list[0].address], ...dns } });
+    await apply({
+      dns: {
+        containers: true,
+        restartDocker: true,
+        search: ['service.consul'],
+        upstream: [hosts.list[0].address],
+        ...dns,
+      },
+    });
     return await lookupsDuring(hosts, async () => {
       for (let update = 0; update < updates; update++)
         await apply({ agentOptions: [`-node-meta=round:${randomUUID()}`] });
@@ -152,7 +160,7 @@ export async function resolverPart(hosts, rounds, rangeTopology) {
     heading('Rolling updates without the resolver');
     const without = await rollingUpdates({});
     heading('Rolling updates with the resolver');
-    const withResolver = await rollingUpdates({ resolver: true });
+    const withResolver = await rollingUpdates({ resolver: true, shortNames: true });
     heading('Lookup times');
     const paths = await measureLatency(hosts, rounds);
     const measured = { resolver: await resolverFacts(hosts), consul: await hosts.consulVersion() };

@@ -15,7 +15,11 @@ withSteadyLeader();
 /** Returns the range's document with one secured server and a registrar. */
 function change(text: string): string {
   const oneServer = removeHost(removeHost(text, 2), 1);
-  return setField(setField(oneServer, ['secure'], { ...FULLY_SECURED }), ['registerContainers'], true);
+  return setField(
+    setField(oneServer, ['secure'], { ...FULLY_SECURED }),
+    ['registerContainers', 'variables'],
+    false,
+  );
 }
 
 let desktop: Awaited<ReturnType<typeof notifications>>;

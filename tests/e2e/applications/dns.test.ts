@@ -15,12 +15,20 @@ describe('DNS for containers', () => {
       .waitFor();
     await containers.click({ force: true });
     await page.getByText(/This needs one restart of Docker Engine/).waitFor();
-    expect(await page.getByRole('switch', { name: 'Restart Docker on busy hosts' }).isChecked()).toBe(true);
+    expect(await page.getByRole('switch', { name: 'Restart Docker on busy hosts' }).isChecked()).toBe(false);
     expect(await page.getByLabel('Search domains').inputValue()).toBe('service.consul');
     await page.getByLabel('DNS servers for other names').fill('192.0.2.53');
     expect(await app.saved(file.path)).toMatch(
       /\ndns:\n {2}containers: true\n {2}upstream:\n {4}- 192\.0\.2\.53/,
     );
+  });
+
+  it('blocks the plan until the document states the search domain', async ({ app, file, page, plan }) => {
+    await plan.make();
+    await page.getByText(/dns\.search is on only because the document leaves it out/).waitFor();
+    await page.getByRole('button', { name: 'Turn off dns.search' }).waitFor();
+    await page.getByRole('button', { name: 'Keep dns.search on' }).click();
+    expect(await app.saved(file.path)).toMatch(/search:\s+(- |\[ ?)service\.consul/);
   });
 
   it('is planned with the changed file and a restart that needs confirmation', async ({ page, plan }) => {

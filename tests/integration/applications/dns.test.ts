@@ -58,7 +58,13 @@ beforeAll(async () => {
   outside = plain.hosts[2]?.advertise ?? '';
   topology = {
     ...plain,
-    dns: { containers: true, hosts: false, upstream: [outside], search: ['service.consul'] },
+    dns: {
+      containers: true,
+      restartDocker: true,
+      hosts: false,
+      upstream: [outside],
+      search: ['service.consul'],
+    },
   };
   await Promise.all([
     at(0, `${heredoc(DAEMON, DAEMON_JSON)} chmod 640 ${DAEMON}; ${RESTART_DOCKER}`),
@@ -107,7 +113,7 @@ describe('obstacles to DNS setup', () => {
     await until('the listener', 60_000, async () => (await at(1, 'ss -lnu')).includes('0.0.0.0:53'));
     const plan = await planFor({
       ...topology,
-      dns: { containers: true, hosts: true, upstream: [outside], search: [] },
+      dns: { containers: true, restartDocker: true, hosts: true, upstream: [outside], search: [] },
     });
     expect(codes(plan.issues, 0)).toEqual(expect.arrayContaining(['dns-engine-file', 'dns-no-resolved']));
     expect(codes(plan.issues, 1)).toContain('dns-port-taken');
@@ -205,7 +211,13 @@ more.describe('Consul DNS for hosts', () => {
     });
     const both: Topology = {
       ...topology,
-      dns: { containers: true, hosts: true, upstream: [outside], search: ['service.consul'] },
+      dns: {
+        containers: true,
+        restartDocker: true,
+        hosts: true,
+        upstream: [outside],
+        search: ['service.consul'],
+      },
     };
     const { plan, summary } = await applyTo(both);
     expect(plan.steps.filter(({ action }) => action.kind === 'container-replace')).toEqual([]);
@@ -236,6 +248,7 @@ more.describe('Consul DNS for hosts', () => {
 more.describe('the exported script for hosts', () => {
   const hosts: DnsOptions = {
     containers: true,
+    restartDocker: true,
     hosts: true,
     upstream: [],
     search: ['service.consul'],
@@ -270,7 +283,10 @@ describe('removing the DNS setup', () => {
   more.it(
     'restores the original settings when disabled in the document, and a second run changes nothing',
     async () => {
+      // Without `dns`, nothing allows a restart of a busy Docker.
+      await at(0, 'docker stop once');
       const { summary } = await applyTo(plain);
+      await at(0, 'docker start once');
       expect(summary.failed).toEqual([]);
       expect(`${await at(0, `cat ${DAEMON}`)}\n`).toBe(DAEMON_JSON);
       expect(await at(0, `stat -c %a ${DAEMON}`)).toBe('640');

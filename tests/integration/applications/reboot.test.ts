@@ -51,7 +51,11 @@ more.describe('a service on two hosts', { timeout: LONG_MS }, () => {
   }
 
   beforeAll(async () => {
-    topology = await rangeDocument({ ...ALL, ...STEADY_LEADER, registerContainers: { fastChecks: true } });
+    topology = await rangeDocument({
+      ...ALL,
+      ...STEADY_LEADER,
+      registerContainers: { fastChecks: true, variables: false },
+    });
     await bareHosts(topology);
     computer.write(topology);
     await raftyard('apply', '--yes');

@@ -48,7 +48,7 @@ more.describe('the image of the registrar', () => {
   beforeAll(async () => {
     vi.stubEnv('RAFTYARD_TEST_REGISTRY_PASSWORD', LOGIN.password);
     const pull = { mirror: MIRROR, user: LOGIN.user, password: 'env:RAFTYARD_TEST_REGISTRY_PASSWORD' };
-    three = await rangeDocument({ registerContainers: {}, pull });
+    three = await rangeDocument({ registerContainers: { variables: false }, pull });
     await bareHosts(three);
     await preparePracticeHosts(onlyOn(three, AT));
     await startRegistry(three, AT);
@@ -93,6 +93,6 @@ more.describe('the image of the registrar', () => {
     );
     expect(await changesLeft(written())).toBe(0);
     await run('pin', '--remove');
-    expect(written().registerContainers).toEqual({});
+    expect(written().registerContainers).toEqual({ variables: false });
   }, 600_000);
 });

@@ -64,7 +64,8 @@ describe('the resolver’s watchdog', () => {
     await bareHosts(plain);
     await Promise.all(NAME_SERVERS.map(({ name, address }) => shell(name, startOutside(address))));
     await setServer(FIRST);
-    computer.write({ ...plain, registerContainers: {} });
+    computer.write({ ...plain, registerContainers: { variables: true } });
+    computer.write(setField(computer.document, ['dns', 'shortNames'], true));
     await applyWith('resolver', true);
   }, 600_000);
   afterAll(async () => {

@@ -300,8 +300,7 @@ describe('firewall: disable, as the tutorial does', () => {
 
   more.it('never restarts a busy Docker, and defers what would need that', { timeout: 600_000 }, async () => {
     const run = (script: string) => rootScript(topology, 'docker01', script);
-    const released: Topology = { ...firstNodes(topology, 1), firewall: 'disable' };
-    const sparing = { ...released, defaults: 2 };
+    const sparing: Topology = { ...firstNodes(topology, 1), firewall: 'disable' };
     const job = `docker run -d --rm --stop-signal SIGKILL --name job --entrypoint sleep ${CONSUL} 900`;
     const engine = () => run('cat /var/run/docker.pid');
     await runWeb('docker01');
@@ -325,7 +324,8 @@ describe('firewall: disable, as the tutorial does', () => {
 
     // Chains that are gone beforehand cannot be saved.
     await run('iptables -t nat -F');
-    expect(await destroyAll(released)).toMatchObject({
+    const dns = { containers: false, hosts: true, restartDocker: true, upstream: [], search: [] };
+    expect(await destroyAll({ ...sparing, dns })).toMatchObject({
       result: 'done',
       notes: expect.arrayContaining([expect.stringMatching(/--rm.*job.*systemctl restart docker/)]),
     });

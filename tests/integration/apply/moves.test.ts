@@ -74,7 +74,6 @@ beforeAll(async () => {
     datacenters: [{ name: 'dc1', nodes: [node] }],
     applications: [{ name: 'shop', hosts: [host], services: [], keys, locks: false, readAgent: false }],
     api: 'exposed',
-    checkSecrets: true,
   };
   await bareHosts(topology);
   untouched = await traces(topology, host);

@@ -134,9 +134,10 @@ describe('a cluster with TLS and encrypted gossip from the start', () => {
       'agent-key.pem',
       'agent.pem',
       'ca.pem',
+      'docker-entrypoint.sh',
       'secret.json',
     ]);
-    expect((await files(third)).split(/\s+/)).toEqual(['ca.pem', 'secret.json']);
+    expect((await files(third)).split(/\s+/)).toEqual(['ca.pem', 'docker-entrypoint.sh', 'secret.json']);
     const caKey = secrets.value(CA_KEY).split('\n')[1] ?? '';
     expect(await rootScript(both, first, 'cat /opt/consul/.secret/agent/*')).not.toContain(caKey);
     for (const [name, file] of [

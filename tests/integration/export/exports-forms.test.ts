@@ -53,7 +53,14 @@ async function everyForm(dns: Partial<Topology['dns']> = {}): Promise<Topology> 
   const outside = topology.hosts[2]?.advertise ?? '';
   used = await using({
     ...topology,
-    dns: { containers: true, hosts: false, upstream: [outside], search: ['service.consul'], ...dns },
+    dns: {
+      containers: true,
+      restartDocker: true,
+      hosts: false,
+      upstream: [outside],
+      search: ['service.consul'],
+      ...dns,
+    },
     datacenters: [
       { name: 'dc1', nodes: [first, { ...second, role: 'client', services: [web('v1')] }] },
       { name: 'east', nodes: [{ ...third, bootstrap: true }] },

@@ -10,6 +10,7 @@ import {
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { entrypointPath } from '../../../src/shared/desired/entrypoint.js';
 import {
   type DesiredNode,
   desiredNodes,
@@ -43,8 +44,8 @@ const script = (node: DesiredNode): string => node.files[0]?.content ?? '';
 const verbs = (calls: readonly (readonly string[])[]): string[] =>
   calls.map(([a = '', b = '']) => (['volume', 'image', 'rm'].includes(a) ? `${a} ${b}` : a));
 
-function expectContainer(calls: readonly (readonly string[])[], { container }: DesiredNode): void {
-  const argv = calls.find(([verb]) => verb === 'run');
+function expectContainer(calls: readonly (readonly string[])[], { container, secret }: DesiredNode): void {
+  const argv = calls.findLast(([verb]) => verb === 'run');
   const { options, image, command } = readRun(argv ?? []);
   expect(image).toBe(container.image);
   expect(command).toEqual(container.command);
@@ -55,6 +56,7 @@ function expectContainer(calls: readonly (readonly string[])[], { container }: D
     '--net': ['host'],
     '--userns': ['host'],
     '--name': [container.name],
+    ...(secret && { '--entrypoint': [entrypointPath(secret, container.image)] }),
     '--label': Object.entries(container.labels).map(([key, value]) => `${key}=${value}`),
     ...(container.mounts.length === 0
       ? {}

@@ -135,7 +135,8 @@ describe(`the records of ${RELEASE} on the computer`, () => {
 
 it.each([
   ['applications', 'unchanged', true],
-  ['applications', 'option', true],
+  // A recreated container now gets the entrypoint that checks its secrets.
+  ['applications', 'option', false],
   ['anonymous', 'unchanged', true],
   // That plan recreates the server without its data. Today's has the same steps, and keeps the data.
   ['anonymous', 'option', true],

@@ -53,7 +53,8 @@ describe.each([
       const secrets = (await access.of(topology, { create: false }))?.forPlan();
       const plan = planBesideUpdates(topology, facts, { ...saved.options, secrets });
       expect(changeCount(plan) === 0).toBe(situation === 'unchanged');
-      expect(isStillValid(saved.plan, plan)).toBe(true);
+      // A recreated container now gets the entrypoint that checks its secrets, which the saved plan does not show.
+      expect(isStillValid(saved.plan, plan)).toBe(situation === 'unchanged');
     },
   );
 

@@ -43,7 +43,8 @@ describe(`the cluster whose secrets ${RELEASE} replaced`, () => {
       const plan = planBesideUpdates(topology, facts, { ...saved.options, secrets: secrets.forPlan() });
       expect(secrets.exposure).toBeUndefined();
       expect(changeCount(plan) === 0).toBe(situation === 'unchanged');
-      expect(isStillValid(saved.plan, plan)).toBe(true);
+      // A recreated container now gets the entrypoint that checks its secrets, which the saved plan does not show.
+      expect(isStillValid(saved.plan, plan)).toBe(situation === 'unchanged');
     },
   );
 

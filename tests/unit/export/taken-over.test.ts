@@ -1,16 +1,16 @@
 /** Plans for a secured cluster that was started from an export. */
 import { expect, it } from 'vitest';
 import { entrypointPaths } from '../../../src/shared/desired/entrypoint.js';
-import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import { exportTopology } from '../../../src/shared/export/index.js';
 import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, planApply } from '../../../src/shared/plan/index.js';
-import { recordedCluster } from '../plan/recorded.js';
+import { recordedCluster, withSecretGuards } from '../plan/recorded.js';
 import { at } from './parse.js';
 
-const { topology, facts, options } = recordedCluster('gossip');
+const { topology, facts: recorded, options } = recordedCluster('gossip');
+const facts = withSecretGuards(topology, recorded);
 const SCRIPT = `${topology.workdir}/consul-start.sh`;
 
 const withWorkdir = (change: (found: ReachableFacts) => ReachableFacts['workdir']): Facts =>
@@ -31,15 +31,11 @@ const startedBy = (scriptOf: (host: string) => string): Facts =>
   }));
 
 const exported = (host: string): string => at(exportTopology(topology, 'scripts'), `${host}/consul-start.sh`);
-/** Earlier exports had the script that apply writes. */
-const earlier = (host: string): string =>
-  desiredNodes(topology).find((node) => node.host === host)?.files[0]?.content ?? '';
 
-it('keeps the start script of this export and of an earlier one, but no other', () => {
+it('keeps the start script of an export, but no other', () => {
   const changes = (scriptOf: (host: string) => string): number =>
     changeCount(planApply(topology, startedBy(scriptOf), options));
-  expect(exported('docker01')).not.toBe(earlier('docker01'));
-  expect([changes(exported), changes(earlier)]).toEqual([0, 0]);
+  expect(changes(exported)).toBe(0);
   expect(changes((host) => `${exported(host)}true\n`)).toBeGreaterThan(0);
 });
 

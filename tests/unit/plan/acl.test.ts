@@ -47,7 +47,7 @@ describe('ACLs', () => {
       Object.entries(done).map(([name, host]) => {
         const secret = desiredNodes(acl).find((node) => node.host === name)?.secret;
         if (!host.reachable || host.agent === undefined || secret === undefined) return [name, host];
-        const others = host.workdir.files.filter(({ path }) => !path.includes('.secret'));
+        const others = host.workdir.files;
         const file =
           template === undefined
             ? []

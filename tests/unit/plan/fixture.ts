@@ -92,6 +92,8 @@ export function appliedFacts(topology: Topology, before: Record<string, Reachabl
     const steps = plan.steps.filter((step) => step.host === node.host);
     const record = steps.findLast((step) => step.action.kind === 'record')?.action;
     const rules = steps.flatMap((step) => (step.action.kind === 'firewall-open' ? step.action.rules : []));
+    const secretCheck = node.secret && entrypointPath(node.secret, node.container.image);
+    const entrypoints = secretCheck ? [{ path: secretCheck, mode: 0o555, content: '' }] : [];
     const container: ContainerFacts = {
       id: `id-${node.node}`,
       name: node.container.name,
@@ -106,7 +108,7 @@ export function appliedFacts(topology: Topology, before: Record<string, Reachabl
       networkMode: 'host',
       restart: 'always',
       mounts: node.container.mounts,
-      ...(node.secret && { secretCheck: entrypointPath(node.secret, node.container.image) }),
+      ...(secretCheck && { secretCheck }),
     };
     const first = topology.hosts[0];
     result[node.host] = {
@@ -117,7 +119,7 @@ export function appliedFacts(topology: Topology, before: Record<string, Reachabl
       firewall: { ...old.firewall, runtime: rules, permanent: rules },
       workdir: {
         exists: true,
-        files: node.files.map((file) => ({
+        files: [...node.files, ...entrypoints].map((file) => ({
           path: file.path,
           mode: file.mode,
           sha256: sha256Hex(file.content),

@@ -97,12 +97,10 @@ describe('a plan that an earlier version saved', () => {
   it.each([
     ['192d44d6', 'plain', 'unchanged'],
     ['192d44d6', 'plain', 'option'],
-    ['192d44d6', 'secured', 'option'],
     ['192d44d6', 'services', 'option'],
     ['192d44d6', 'plain', 'empty'],
     ['192d44d6', 'names', 'empty'],
     ['d311c59', 'plain', 'unchanged'],
-    ['d311c59', 'secured', 'unchanged'],
   ] as const)('is valid while its actions are the same: %s, %s, %s', (commit, form, situation) => {
     const saved = savedBy(commit, `${form}-${situation}`);
     wording.prefix = 'Reworded: ';
@@ -119,6 +117,9 @@ describe('a plan that an earlier version saved', () => {
     ['d311c59', 'plain', 'option'],
     // It bootstraps ACLs in another order.
     ['192d44d6', 'secured', 'empty'],
+    // It keeps the agents from starting without their secrets.
+    ['192d44d6', 'secured', 'option'],
+    ['d311c59', 'secured', 'unchanged'],
   ] as const)('is not valid if this version acts differently: %s, %s, %s', (commit, form, situation) => {
     expect(
       isStillValid(savedBy(commit, `${form}-${situation}`), planOf(recordedCluster(form, situation))),

@@ -4,9 +4,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { guardFilesOf } from '../../../src/shared/capabilities/port-guard/export/files.js';
 import { FORMER_REGISTRAR_IMAGES } from '../../../src/shared/capabilities/registrar/desired/image.js';
-import { desiredNodes } from '../../../src/shared/desired/index.js';
+import { desiredNodes, secretGuardPath } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
+import { draftOf } from '../../../src/shared/plan/first-draft.js';
 import { planId } from '../../../src/shared/plan/identity.js';
 import { type PlanOptions, planApply } from '../../../src/shared/plan/index.js';
 import { factsDigest } from '../../../src/shared/plan/relevant.js';
@@ -32,7 +33,18 @@ export const withFormerImage = (facts: Facts): Facts =>
       : {},
   );
 
-/** Returns the facts after the planned update of the timer's and the guard's programs. */
+/** Returns the facts after an apply has written the file that keeps older containers from starting without their secrets. */
+export function withSecretGuards(topology: Topology, facts: Facts): Facts {
+  const { nodes } = draftOf(topology, facts);
+  return changed(facts, ({ host, workdir }) => {
+    const guards = (nodes.find((node) => node.host === host)?.files ?? [])
+      .filter(({ path }) => path === secretGuardPath(topology.workdir))
+      .map(({ path, mode, content }) => ({ path, mode, sha256: sha256Hex(content) }));
+    return { workdir: { ...workdir, files: [...workdir.files, ...guards] } };
+  });
+}
+
+/** Returns the facts after the planned update of the timer's and the guard's programs, and with those files. */
 export function withUpdatedPrograms(topology: Topology, facts: Facts): Facts {
   const programs = new Map(
     desiredNodes(topology).map((node) => [
@@ -40,7 +52,7 @@ export function withUpdatedPrograms(topology: Topology, facts: Facts): Facts {
       [...(node.snapshots?.files ?? []), ...guardFilesOf(node)],
     ]),
   );
-  return changed(facts, ({ host, workdir }) => {
+  return changed(withSecretGuards(topology, facts), ({ host, workdir }) => {
     const files = workdir.files.map((file) => {
       const content = programs.get(host)?.find(({ path }) => path === file.path)?.content;
       return content === undefined ? file : { ...file, sha256: sha256Hex(content) };

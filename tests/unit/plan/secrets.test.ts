@@ -81,6 +81,7 @@ describe('a new cluster with encrypted gossip', () => {
     );
     const order = [
       '/opt/consul/.secret/agent/secret.json',
+      '/opt/consul/.secret/agent/docker-entrypoint.sh',
       '/opt/consul/.secret/agent',
       '/opt/consul/.secret',
     ];

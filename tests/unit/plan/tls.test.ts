@@ -60,7 +60,7 @@ describe('TLS', () => {
             agent: { ...host.agent, gossip: STAGES[gossip], tls: strict(tlsStage) },
             workdir: {
               ...host.workdir,
-              files: [...host.workdir.files.filter(({ path }) => !path.includes('.secret')), ...files],
+              files: [...host.workdir.files, ...files],
             },
           },
         ];

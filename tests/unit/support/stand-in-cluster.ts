@@ -7,6 +7,7 @@
 import { consulApi } from '../../../src/main/consul/client.js';
 import { agentFacts } from '../../../src/main/engine/preflight/agent.js';
 import type { HostConnection, HttpRequest, HttpResponse } from '../../../src/main/host/types.js';
+import { entrypointPath, entrypointText } from '../../../src/shared/desired/entrypoint.js';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
@@ -129,8 +130,11 @@ export class StandInCluster {
         break;
       case 'container-run':
       case 'container-replace': {
-        const { name, image, labels, hostname, command, env, networkMode, restart, mounts } =
+        const { name, image, labels, hostname, command, env, networkMode, restart, mounts, checkedFile } =
           action.container;
+        const secretCheck = checkedFile && entrypointPath({ path: checkedFile }, image);
+        if (secretCheck)
+          host.files.set(secretCheck, { mode: 0o555, content: entrypointText(checkedFile, []) });
         this.#start(host, {
           id: `${name} of ${step.id} in ${plan.id}`,
           name,
@@ -145,6 +149,7 @@ export class StandInCluster {
           networkMode,
           restart,
           mounts,
+          ...(secretCheck && { secretCheck }),
         });
         break;
       }

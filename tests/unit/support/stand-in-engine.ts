@@ -1,5 +1,6 @@
 /** A host's Docker engine, as far as containers are made, started, stopped, renamed and removed. */
 import type Docker from 'dockerode';
+import { CHECK_ONLY } from '../../../src/shared/desired/entrypoint.js';
 
 interface Held {
   readonly id: string;
@@ -16,6 +17,13 @@ interface Held {
 
 const refusal = (statusCode: number, message: string): Error =>
   Object.assign(new Error(message), { statusCode });
+
+/** The temporary container that tries an agent's entrypoint. */
+const PASSED_TRIAL = {
+  start: async () => undefined,
+  inspect: async () => ({ Config: {}, State: { Running: false, ExitCode: 0 } }),
+  logs: async () => Buffer.alloc(0),
+};
 
 export class StandInEngine {
   readonly #held: Held[] = [];
@@ -160,7 +168,9 @@ export class StandInEngine {
   readonly docker = {
     info: async () => ({ LoggingDriver: 'json-file' }),
     getContainer: (key: string) => this.#container(key),
+    getImage: () => ({ inspect: async () => ({ Config: { Entrypoint: ['docker-entrypoint.sh'] } }) }),
     createContainer: async (options: Docker.ContainerCreateOptions) => {
+      if (options.Cmd?.includes(CHECK_ONLY)) return PASSED_TRIAL;
       this.#away = this.awayAtCreate;
       this.#answers();
       return this.#container(this.create(options));

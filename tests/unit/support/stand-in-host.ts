@@ -41,8 +41,10 @@ interface Running {
 /** What an inspection of a container made with these options tells a plan. */
 function factsOf(options: Docker.ContainerCreateOptions): Omit<ContainerFacts, 'id' | 'startedAt'> {
   const { name = '', Image = '', Hostname = '', Cmd = [], Env = [], Labels = {}, HostConfig = {} } = options;
+  const [secretCheck] = [options.Entrypoint ?? []].flat();
   return {
     name,
+    ...(secretCheck && { secretCheck }),
     image: Image,
     imageId: 'sha256:1',
     running: true,

@@ -108,7 +108,7 @@ class Hosts {
             // Restarted servers cannot return earlier, so waiting for them would be in vain.
             if (this.restarted.length === 0) abort.abort();
           },
-          topology: { id: 'shop' },
+          topology: { id: 'shop', dns: { restartDocker: true } },
           apply: { away: new Map(), restartQueues, applications: new ApplicationRun() },
           nodes: new Map(
             NAMES.map((name, index) => [

@@ -6,7 +6,7 @@ import { installSecretCheck } from '../../../../../src/main/engine/apply/steps/s
 import { desiredNodes } from '../../../../../src/shared/desired/index.js';
 import type { ReachableFacts } from '../../../../../src/shared/plan/facts.js';
 import { planApply } from '../../../../../src/shared/plan/index.js';
-import { FULLY_SECURED } from '../../../../../src/shared/topology/index.js';
+import { FULLY_SECURED, NOT_SECURED } from '../../../../../src/shared/topology/index.js';
 import type { Topology } from '../../../../../src/shared/topology/types.js';
 import { threeServers } from '../../../plan/fixture.js';
 import { applied, at, KNOWN, secured, stepsOfKind } from '../../../plan/secured.js';
@@ -15,7 +15,7 @@ afterEach(() => vi.restoreAllMocks());
 
 const PATH = '/opt/consul/.secret/agent/docker-entrypoint.sh';
 
-async function install(change: Partial<Topology> = { checkSecrets: true }) {
+async function install(change: Partial<Topology> = {}) {
   const topology = threeServers({ secure: FULLY_SECURED, ...change });
   const image = { inspect: async () => ({ Config: { Entrypoint: ['docker-entrypoint.sh'] } }) };
   const connection = { docker: async () => ({ getImage: () => image }), writeFile: vi.fn() };
@@ -25,10 +25,10 @@ async function install(change: Partial<Topology> = { checkSecrets: true }) {
   return { path, files: connection.writeFile.mock.calls.length, notes: context.apply.notes?.length };
 }
 
-it('is installed only for a document with checkSecrets', async () => {
+it('is installed for every agent with secrets', async () => {
   vi.spyOn(oneOff, 'runOneOff').mockResolvedValue({ code: 0, output: '' });
   expect(await install()).toEqual({ path: PATH, files: 1, notes: 0 });
-  expect(await install({})).toEqual({ path: undefined, files: 0, notes: 0 });
+  expect(await install({ secure: NOT_SECURED })).toEqual({ path: undefined, files: 0, notes: 0 });
 });
 
 it('is left out with a note if the image cannot run it, but not if the connection is lost', async () => {
