@@ -284,7 +284,7 @@ describe('removing the DNS setup', () => {
     'restores the original settings when disabled in the document, and a second run changes nothing',
     async () => {
       // Without `dns`, nothing allows a restart of a busy Docker.
-      await at(0, 'docker stop once');
+      await Promise.all([at(0, 'docker stop once'), at(1, 'docker network rm own')]);
       const { summary } = await applyTo(plain);
       await at(0, 'docker start once');
       expect(summary.failed).toEqual([]);

@@ -490,19 +490,18 @@ describe('removing the resolver', { timeout: LONG_MS }, () => {
 
   more.it('by switching DNS off keeps it for a container that live-restore keeps running', async () => {
     const on = cluster.topology;
-    // With the new defaults and no `dns.restartDocker`, Docker would not restart.
-    const { dns: _, defaults: _defaults, ...off } = on;
+    const { dns: _, ...off } = on;
+    // Only a document with `dns` can allow the restart of a busy Docker, so its settings are removed first.
+    const switchOff = async (): Promise<Applied> => {
+      if (cluster.topology.dns) await cluster.apply(cluster.withDns({ containers: false }));
+      return await cluster.apply(off);
+    };
     await cluster.setLiveRestore('docker01', true);
-    await keptForContainer(
-      'docker01',
-      '',
-      () => cluster.apply(off),
-      async () => {
-        // The agent and the registrar also keep their name server until they restart.
-        await cluster.run('docker01', `docker restart ${AGENT} $(docker ps -q -f label=raftyard.registrar)`);
-        await cluster.untilHealthy();
-      },
-    );
+    await keptForContainer('docker01', '', switchOff, async () => {
+      // The agent and the registrar also keep their name server until they restart.
+      await cluster.run('docker01', `docker restart ${AGENT} $(docker ps -q -f label=raftyard.registrar)`);
+      await cluster.untilHealthy();
+    });
     await cluster.setLiveRestore('docker01', false);
     expect(await changesLeft(off, await cluster.secrets())).toBe(0);
     expect(blockers(await cluster.planWithPortTaken('docker03', BRIDGE, on))).toEqual([portTaken(BRIDGE)]);
