@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { EXPORT_FORMATS, type ExportFormat, exportTopology } from '../../../src/shared/export/index.js';
-import { FULLY_SECURED, readTopology, setField } from '../../../src/shared/topology/index.js';
+import { readTopology, setField } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { modernTopology, seedTopology, topologyArbitrary } from '../desired/arbitrary.js';
 import { runs } from '../generated.js';
@@ -85,7 +85,7 @@ describe.each(EXPORT_FORMATS.filter((format) => format !== 'prometheus'))(
     );
 
     it('documents the service files, how to reload the agent, and how to set up and remove DNS', () => {
-      const { topology } = readTopology(WITH_SERVICES);
+      const { topology } = readTopology(setField(WITH_SERVICES, ['secure'], false));
       if (topology === undefined) throw new Error('the example is not valid');
       const files = exportTopology(topology, format);
       const text = (path: string): string => files.find((file) => file.path === path)?.content ?? '';
@@ -101,7 +101,7 @@ describe.each(EXPORT_FORMATS.filter((format) => format !== 'prometheus'))(
     });
 
     it('has the services that need a token to register, or says that they are omitted', () => {
-      const { topology } = readTopology(setField(WITH_SERVICES, ['secure'], { ...FULLY_SECURED }));
+      const { topology } = readTopology(WITH_SERVICES);
       if (topology === undefined) throw new Error('the example is not valid');
       const files = exportTopology(topology, format);
       expect(files[0]?.content.includes('Services are not included')).toBe(format === 'config');
