@@ -385,6 +385,9 @@ export function setField(text: string, path: DocumentPath, value: DocumentValue 
     // `secure: true` or `false` has no keys yet.
     if (path[0] === 'secure' && path.length === 2 && typeof document.get(['secure']) === 'boolean')
       document.set(['secure'], { ...secureOf(document.get([])) });
+    const hasNoOptions = path[0] === 'registerContainers' && document.get([path[0]]) === true;
+    if (hasNoOptions && path.length === 2 && value !== undefined)
+      return document.set(['registerContainers'], { [String(path[1])]: value });
     if (value !== undefined) return document.set(path, value);
     document.delete(path);
     const parent = path.slice(0, -1);
