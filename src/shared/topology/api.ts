@@ -1,6 +1,5 @@
 /** The default of the document's `api`, and when it needs consent. */
 
-import { msg, offering } from '../text/index.js';
 import { SECURE_PARTS, type Secure } from './secure-parts.js';
 import type { ApiExposure, BootstrapStyle, Topology } from './types.js';
 
@@ -18,9 +17,3 @@ export const needsApiConfirmation = ({ api, secure }: Pick<Topology, 'api' | 'se
  */
 export const isUnsecured = ({ secure }: Pick<Topology, 'secure'>): boolean =>
   SECURE_PARTS.some((part) => !secure[part]);
-
-export const CLOSE_AGENT_HINT = offering(
-  msg`Add consul to privatePorts, or turn on all three parts of secure.`,
-  'private-ports',
-  'secure',
-);

@@ -5,7 +5,8 @@ import { NEW_HOLDER } from '../../../shared/plan/index.js';
 import { traitsOf } from '../../../shared/plan/step-kinds.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { msg, nameList } from '../../../shared/text/index.js';
-import { CLOSE_AGENT_HINT, needsApiConfirmation } from '../../../shared/topology/api.js';
+import { CLOSE_AGENT_HINT } from '../../../shared/text/open-agent.js';
+import { needsApiConfirmation } from '../../../shared/topology/api.js';
 import type { Topology } from '../../../shared/topology/types.js';
 
 /**

@@ -7,7 +7,7 @@ import { hasOnlyKey } from '../../plan/security/keyring-types.js';
 import { RENEW_MS } from '../../probes/certificate.js';
 import { partial, unavailable, visibleIn } from '../../reading.js';
 import { asNode, firstOf, type Message, msg, suggest } from '../../text/index.js';
-import { CLOSE_AGENT_HINT } from '../../topology/api.js';
+import { CLOSE_AGENT_HINT } from '../../text/open-agent.js';
 import { reaches } from '../../values/index.js';
 import { AGENT_DOWN, type Evidence, failureOf } from '../evidence.js';
 import { OTHER_CLUSTER_HINT, otherClusterText, unknownClusterText } from '../identity.js';

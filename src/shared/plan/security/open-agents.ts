@@ -3,7 +3,8 @@ import { parseAgentCommand } from '../../consul/index.js';
 import { GOSSIP_PORT } from '../../consul/ports.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { msg } from '../../text/index.js';
-import { CLOSE_AGENT_HINT, isUnsecured } from '../../topology/api.js';
+import { CLOSE_AGENT_HINT } from '../../text/open-agent.js';
+import { isUnsecured } from '../../topology/api.js';
 import {
   CONSUL_ENTRY,
   isGuestInterface,
