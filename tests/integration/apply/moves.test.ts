@@ -125,6 +125,26 @@ describe('the only server of a secured cluster', () => {
     );
   });
 
+  it('guards the secret file of an earlier container without restarting it', async () => {
+    const directory = '/opt/consul/.secret/agent';
+    await onServer(
+      `id=$(docker inspect -f '{{.Id}}' ${container}); systemctl stop docker.socket docker
+       sed -i 's#${directory}/docker-entrypoint.sh#docker-entrypoint.sh#g' /var/lib/docker/containers/$id/config.v2.json
+       systemctl reset-failed; systemctl start docker
+       timeout 60 sh -c 'until curl -s 127.0.0.1:8500/v1/status/leader | grep -q 8300; do sleep 0.2; done'`,
+    );
+    const start = () => onServer(`docker inspect -f '{{.Path}} {{.State.StartedAt}}' ${container}`);
+    const before = await start();
+    expect(before).toMatch(/^docker-entrypoint\.sh /);
+    await change({});
+    expect(await start()).toBe(before);
+    await change(
+      {},
+      `: >${directory}/secret.json; docker restart ${container}
+       timeout 20 sh -c 'until docker logs ${container} 2>&1 | grep -q "_datacenter.*missing or incomplete"; do sleep 0.2; done'`,
+    );
+  });
+
   it('refuses to destroy if the working directory differs from the deployed one', async () => {
     const other = { ...topology, workdir: MOVED };
     const { issues } = planDestroy(other, await preflight(other, sharedContext(other)), { snapshot: false });

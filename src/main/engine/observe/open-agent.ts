@@ -21,7 +21,7 @@ export async function readOpenAgent(
 ): Promise<HostSurvey['isAgentOpen']> {
   const { topology, readsAsRoot } = observer.access;
   if (!isUnsecured(topology) || asksForOpenPorts(topology)) return undefined;
-  const request = { containers: [], services: [{ address: '', port: GOSSIP_PORT }] };
+  const request = { topology, containers: [], services: [{ address: '', port: GOSSIP_PORT }] };
   const read = await observer.on(host.name, signal, (connection) =>
     readExposure(connection, scriptRunner(connection, readsAsRoot), request),
   );
