@@ -169,7 +169,7 @@ describe('the only server of a secured cluster', () => {
       ),
     ).toBe('/opt/consul/config/mine.json');
     expect(await onServer('grep -rl /opt/consul /etc/systemd/system || true')).toBe('');
-    expect(JSON.parse(await onServer(`cat ${MOVED}/.raftyard/state.json`)).history).toHaveLength(5);
+    expect(JSON.parse(await onServer(`cat ${MOVED}/.raftyard/state.json`)).history).toHaveLength(7);
   });
 
   it('runs on its original data again if the new container does not start', async () => {
