@@ -74,7 +74,6 @@ beforeAll(async () => {
     datacenters: [{ name: 'dc1', nodes: [node] }],
     applications: [{ name: 'shop', hosts: [host], services: [], keys, locks: false, readAgent: false }],
     api: 'exposed',
-    checkSecrets: true,
   };
   await bareHosts(topology);
   untouched = await traces(topology, host);
@@ -126,6 +125,26 @@ describe('the only server of a secured cluster', () => {
     );
   });
 
+  it('guards the secret file of an earlier container without restarting it', async () => {
+    const directory = '/opt/consul/.secret/agent';
+    await onServer(
+      `id=$(docker inspect -f '{{.Id}}' ${container}); systemctl stop docker.socket docker
+       sed -i 's#${directory}/docker-entrypoint.sh#docker-entrypoint.sh#g' /var/lib/docker/containers/$id/config.v2.json
+       systemctl reset-failed; systemctl start docker
+       timeout 60 sh -c 'until curl -s 127.0.0.1:8500/v1/status/leader | grep -q 8300; do sleep 0.2; done'`,
+    );
+    const start = () => onServer(`docker inspect -f '{{.Path}} {{.State.StartedAt}}' ${container}`);
+    const before = await start();
+    expect(before).toMatch(/^docker-entrypoint\.sh /);
+    await change({});
+    expect(await start()).toBe(before);
+    await change(
+      {},
+      `: >${directory}/secret.json; docker restart ${container}
+       timeout 20 sh -c 'until docker logs ${container} 2>&1 | grep -q "_datacenter.*missing or incomplete"; do sleep 0.2; done'`,
+    );
+  });
+
   it('refuses to destroy if the working directory differs from the deployed one', async () => {
     const other = { ...topology, workdir: MOVED };
     const { issues } = planDestroy(other, await preflight(other, sharedContext(other)), { snapshot: false });
@@ -150,7 +169,7 @@ describe('the only server of a secured cluster', () => {
       ),
     ).toBe('/opt/consul/config/mine.json');
     expect(await onServer('grep -rl /opt/consul /etc/systemd/system || true')).toBe('');
-    expect(JSON.parse(await onServer(`cat ${MOVED}/.raftyard/state.json`)).history).toHaveLength(5);
+    expect(JSON.parse(await onServer(`cat ${MOVED}/.raftyard/state.json`)).history).toHaveLength(7);
   });
 
   it('runs on its original data again if the new container does not start', async () => {
