@@ -58,6 +58,8 @@ export type IssueCode =
   | 'wal-not-in-document'
   | 'datacenter-leaves'
   | 'datacenter-renamed'
+  | 'disk-full'
+  | 'disk-unread'
   | 'dns-adopted'
   | 'dns-engine'
   | 'dns-engine-file'
