@@ -39,7 +39,7 @@ export function parseSpace(
 }
 
 /** Parses a line of `df -P`, which also names the mount point; undefined for a file system that reports no total. */
-function parseDf(line = ''): Pick<Disk, 'mount' | 'free'> | undefined {
+export function parseDf(line = ''): Pick<Disk, 'mount' | 'free'> | undefined {
   const [, total, free, mount = ''] = / (\d+) +\d+ +(-?\d+) +\d+% +(\/.*)$/.exec(line) ?? [];
   return Number(total) > 0 ? { mount: cleanField(mount, 200), free: Number(free) } : undefined;
 }

@@ -17,6 +17,9 @@ export const lacksInodes = ({ freeInodes = LEAST_INODES }: FreeSpace): boolean =
 export const isDiskFull = (space: FreeSpace): boolean =>
   (space.free ?? LEAST_KIB) < LEAST_KIB || lacksInodes(space);
 
+/** What an agent needs for a start, as in the watchdog's `safe-start.sh`. A start on a full disk can damage a server's data. */
+export const ROOM_TO_START = { kib: 10 * 1024, inodes: 100 } as const;
+
 const LOW_KIB = 1024 ** 2;
 /** One image can have thousands of files. */
 const LOW_INODES = 10_000;

@@ -32,10 +32,12 @@ import { ApplicationRun } from './continuity/run.js';
 import { eventWriter } from './events.js';
 import { executeStep } from './executor.js';
 import { FileBatches } from './file-batches.js';
+import { gatedRestarts, refuseFullDisk } from './full-disk.js';
 import { currentLeader, leadersAfter } from './leaders.js';
 import { rechecked } from './recheck.js';
 import { type ContinuedLineage, changingHosts, lockedHosts, NOT_UP, storeRun } from './run-end.js';
 import { runSteps } from './scheduler.js';
+import { restoreOldFiles } from './steps/replace-undo.js';
 import { summarise } from './summary.js';
 import { withWayBack } from './way-back.js';
 
@@ -126,6 +128,7 @@ export async function applyPlan(
   const emit = eventWriter(history.journal, context);
   const places = placesOf(topology, plan);
   const nodes = new Map(places.map((place) => [place.name, place]));
+  const restarts = gatedRestarts(plan);
   const applications = new ApplicationRun(options.shown ?? plan, options.continuePast);
   const clock = initialState(topology, plan, applications);
   const registry = registryFor(topology, context.connector);
@@ -202,6 +205,11 @@ export async function applyPlan(
           apply: clock,
           nodes,
         };
+        const restart = restarts.get(step.id);
+        if (restart !== undefined)
+          await refuseFullDisk(stepContext.connection, nodes.get(restart.node ?? ''), restart).catch(
+            (error: unknown) => restoreOldFiles(stepContext, error),
+          );
         mayHaveChanged ||= changesHost(step);
         const result = await executeStep(stepContext, batches, options.steps).catch((error: unknown) => {
           throw withWayBack(plan, step, error);

@@ -22,6 +22,7 @@ import type { Topology } from '../../../shared/topology/types.js';
 import { defined } from '../../../shared/values/defined.js';
 import { legacyTokens, unsupportedTokens } from '../acl/legacy.js';
 import { ArchiveSource } from '../apply/archive-source.js';
+import { withFullDisks } from '../apply/full-disk.js';
 import { checkRevision, noteRevision } from '../lineage/check.js';
 import { knownClusters } from '../lineage/known.js';
 import { LocalRecords } from '../lineage/local-records.js';
@@ -103,10 +104,11 @@ export async function planWithoutEffects(
   const known = await knownClusters(topology.id, records, secrets, runs, inspectedAt);
   const open = openIn(topology, facts);
   const inputs = { facts, secrets, legacy, known, open, snapshotAccess: snapshotAccessWith(secrets) };
-  const made = await withWorkingSnapshots(
+  const draft = await withWorkingSnapshots(
     (refused) => definition.plan({ ...inputs, snapshotAccess: snapshotAccessWith(secrets, refused) }),
     (plan) => snapshotRefusals(topology, plan, context, secrets),
   );
+  const made = await withFullDisks(draft, topology, context);
   if (revision === undefined) await noteRevision({ topology, facts, records }, context);
   const { plan: checked, baseline } =
     revision === undefined

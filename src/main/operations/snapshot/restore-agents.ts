@@ -11,6 +11,7 @@ import type { ConsulApi, Member, OtherDatacenter } from '../../consul/client.js'
 import { agentApi, errorText, type NodeLocation } from '../../engine/agents/servers.js';
 import { verifiedAgent } from '../../engine/agents/verified-agent.js';
 import { retryUntilReady } from '../../engine/apply/context.js';
+import { refuseFullDisk } from '../../engine/apply/full-disk.js';
 import { restartWithoutLeaving } from '../../engine/apply/steps/halt.js';
 import { syncNow } from '../../engine/apply/steps/register.js';
 import { MAIN_PARTS } from '../../engine/capabilities.js';
@@ -44,6 +45,7 @@ export async function removeFormerNodes(
 async function restart(connection: HostConnection, node: NodeLocation, signal: AbortSignal): Promise<void> {
   const container = (await connection.docker()).getContainer(node.container);
   if (!(await container.inspect()).State.Running) return;
+  await refuseFullDisk(connection, node);
   await restartWithoutLeaving(connection, container, true);
   await retryUntilReady({ connection, signal }, async () => {
     const reason = whyNoLeader([await askServer(node, async () => connection)]);

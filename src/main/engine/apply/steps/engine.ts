@@ -14,6 +14,7 @@ import {
 import { readBusyWith } from '../../../probes/container/busy.js';
 import { Engine } from '../../preflight/docker.js';
 import { type Action, type StepContext, stopIfCancelled } from '../context.js';
+import { refuseFullDisk } from '../full-disk.js';
 import { isAgentHealthy, oneServerAtATime, rollingRestart } from '../gate.js';
 import type { StepResult } from '../scheduler.js';
 import { assertRunning, inspectOrNull } from './containers.js';
@@ -60,6 +61,7 @@ async function restartBehindGate(context: StepContext, restart: Restart): Promis
   const place = context.nodes.get(node);
   const docker = await context.connection.docker();
   const runs = place !== undefined && (await inspectOrNull(docker, place.container))?.State.Running === true;
+  if (runs && context.run.kind !== 'destroy') await refuseFullDisk(context.connection, place);
   if (!runs || (place.role === 'client' && !(await isAgentHealthy(context, node)))) return await begin();
   const container = docker.getContainer(place.container);
   const keepsContainers = (await docker.info()).LiveRestoreEnabled === true;
