@@ -189,16 +189,26 @@ function canSpareOne({ servers }: State): boolean {
   return led.length > quorumOf(led[0]?.agent?.peers.length ?? 0).needed;
 }
 
+/** The command that does the same as the plan, but keeps the data volumes. */
+type KeepData = 'keep-data' | 'destroy-keep-data';
+
+interface Copying {
+  /** Servers whose data the plan deletes. */
+  readonly losing: readonly FoundServer[];
+  readonly facts: Facts;
+  readonly ids: string[];
+  readonly keepData: KeepData;
+}
+
 /**
  * Adds the copies of the data directories of a state without a snapshot, one after the other, or blocks the plan.
- * @param losing servers whose data the plan deletes
  * @returns the issues that remain
  */
 function addBackups(
   builder: PlanBuilder,
   state: State,
   obstacle: Obstacle,
-  { losing, facts, ids }: { losing: readonly FoundServer[]; facts: Facts; ids: string[] },
+  { losing, facts, ids, keepData }: Copying,
 ): readonly PlanIssue[] {
   const { why } = OBSTACLES[obstacle];
   const backups = state.servers
@@ -217,7 +227,7 @@ function addBackups(
           host,
           node,
           message: msg`The plan would delete data that only ${node} on ${host} may have. No snapshot is possible: ${why}. Its data directory cannot be copied: ${action}`,
-          hint: msg`Fix either cause, or keep the data volumes${suggest('keep-data')}. If you do not need this data, continue without a snapshot${suggest('no-snapshot')}.`,
+          hint: msg`Fix either cause, or keep the data volumes${suggest(keepData)}. If you do not need this data, continue without a snapshot${suggest('no-snapshot')}.`,
         },
       ];
     // A volume of unknown origin belongs to a state of every datacenter.
@@ -265,15 +275,14 @@ function snapshotsFirst(steps: readonly Step[], ids: readonly string[], replaced
 
 /**
  * Returns a plan's steps and issues with a snapshot of every state from which a step deletes a server's data. It replaces the snapshot that
- * precedes an upgrade of the same datacenter.
- * @param otherwise without a snapshot: `copy` the data directories, or only ask the user to `confirm` the deletion
+ * precedes an upgrade of the same datacenter. Where no snapshot is possible, the data directories are copied.
  */
 export function withSafetySnapshots(
   written: Written,
   topology: Topology,
   facts: Facts,
   { snapshot, snapshotAccess = { token: true, refused: {} } }: SnapshotOptions,
-  otherwise: 'copy' | 'confirm' = 'copy',
+  keepData: KeepData = 'keep-data',
 ): Written {
   if (snapshot === false) return written;
   const all = serversOn(topology, facts).map((one) => ({
@@ -286,8 +295,7 @@ export function withSafetySnapshots(
     );
   const losing = losingIn(written.steps);
   // A recovery keeps its own copy of the Raft data that it rewrites.
-  const deleted =
-    otherwise === 'copy' ? losingIn(written.steps.filter(({ action }) => action.kind !== 'raft-peers')) : [];
+  const deleted = losingIn(written.steps.filter(({ action }) => action.kind !== 'raft-peers'));
   const datacenters = new Set(
     losing.flatMap(({ datacenter }) => datacenter ?? topology.datacenters.map(({ name }) => name)),
   );
@@ -307,7 +315,7 @@ export function withSafetySnapshots(
     if (copied.length === 0) continue;
     datacenters.delete(datacenter);
     const state = { datacenter, diverged: true, servers };
-    issues.push(...addBackups(builder, state, 'disrupted', { losing: copied, facts, ids }));
+    issues.push(...addBackups(builder, state, 'disrupted', { losing: copied, facts, ids, keepData }));
   }
   const states = [...datacenters]
     .flatMap((name) => statesOf(name, all))
@@ -318,7 +326,7 @@ export function withSafetySnapshots(
     if (typeof saving === 'string')
       issues.push(
         ...(state.servers.some((server) => deleted.some((one) => one === server))
-          ? addBackups(builder, state, saving, { losing: deleted, facts, ids })
+          ? addBackups(builder, state, saving, { losing: deleted, facts, ids, keepData })
           : [issueOf(state, saving)]),
       );
     else {

@@ -20,7 +20,7 @@ export function define(
 ): PlanDefinition {
   return {
     describe: () => ({ operation: 'destroy', purpose: msg`This destroys ${topology.name}.` }),
-    // Only the snapshot needs secrets. If the passphrase cannot be asked for, the plan reports that; a wrong passphrase is an error.
+    // Only the snapshot needs secrets. If the passphrase cannot be asked for, the plan copies the data instead; a wrong passphrase is an error.
     secrets: async (access) => {
       if (snapshot === false || (keepData && topology.data !== 'anonymous')) return undefined;
       try {

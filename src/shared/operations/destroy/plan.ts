@@ -94,6 +94,6 @@ export function planDestroy(
       code: 'docker-kept',
       message: msg`Docker Engine and its images stay on the hosts, also where Raftyard installed it`,
     });
-  const saving = withSafetySnapshots(builder, topology, facts, options, 'confirm');
+  const saving = withSafetySnapshots(builder, topology, facts, options, 'destroy-keep-data');
   return finishPlan('destroy', topology, facts, new PlanBuilder(saving));
 }
