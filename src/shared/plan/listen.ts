@@ -6,7 +6,7 @@ import { addressOf, isLoopback } from '../values/index.js';
 import { type Draft, phase } from './draft.js';
 import type { PlanIssue } from './types.js';
 
-const isOpen = (places: Listen['http'] = []): boolean =>
+export const isOpen = (places: Listen['http'] = []): boolean =>
   places.some((place) => !isLoopback(addressOf(place)));
 
 /** Warns of new nodes that serve only their own host, while others of their role serve the network through `listen`. */

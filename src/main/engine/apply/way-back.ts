@@ -2,7 +2,8 @@
 
 import { RaftyardError } from '../../../shared/errors.js';
 import type { Plan, Step } from '../../../shared/plan/types.js';
-import { firstOf, msg, suggest } from '../../../shared/text/index.js';
+import { commandOf, suggestCommand } from '../../../shared/text/actions.js';
+import { firstOf, msg } from '../../../shared/text/index.js';
 
 /** Steps that fail if an agent does not work at its new address. */
 const AFFECTED: ReadonlySet<Step['action']['kind']> = new Set([
@@ -25,7 +26,7 @@ export function withWayBack(plan: Pick<Plan, 'steps'>, step: Step, error: unknow
       : [],
   );
   if (former.length === 0) return error;
-  const back = msg`If the former addresses still work, you can go back: restore them in the document (${firstOf(former)}), and apply it${suggest('apply')}.`;
+  const back = msg`If the former addresses still work, you can go back: restore them in the document (${firstOf(former)}), and apply it${suggestCommand('apply', commandOf('overwrite', 'apply'))}.`;
   const { code, text, host, hint, remedy, retryable, cause } = error;
   return new RaftyardError(code, text, {
     host,

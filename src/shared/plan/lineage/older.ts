@@ -2,6 +2,7 @@
 import { readTopology } from '../../topology/index.js';
 import type { Topology } from '../../topology/types.js';
 import { deployedDigest, documentChanges, type KeyChange } from './changes.js';
+import { opensPorts } from './rollback.js';
 import type { Revision, RevisionEntry } from './types.js';
 
 /** Returns a revision whose predecessors have the digests that another one knows. Earlier releases recorded none. */
@@ -25,6 +26,8 @@ export interface OlderMatch {
   readonly revision: RevisionEntry;
   /** What has changed since. */
   readonly undone: readonly KeyChange[];
+  /** Whether the document opens a port that the current revision keeps closed. */
+  readonly opensPorts: boolean;
 }
 
 /** Returns the earlier revision that a document matches; undefined if there is none, or if it matches the current one too. */
@@ -38,6 +41,7 @@ export function olderMatch(
   if (digest === current.digest) return undefined;
   const revision = withDigests(current, seen).earlier.find((one) => one.digest === digest);
   const theirs = revision && readTopology(current.document).topology;
-  const undone = theirs === undefined ? [] : documentChanges(topology, theirs);
-  return revision === undefined || undone.length === 0 ? undefined : { revision, undone };
+  if (revision === undefined || theirs === undefined) return undefined;
+  const undone = documentChanges(topology, theirs);
+  return undone.length === 0 ? undefined : { revision, undone, opensPorts: opensPorts(theirs, topology) };
 }

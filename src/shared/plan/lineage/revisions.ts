@@ -9,6 +9,7 @@ import type { Plan, PlanIssue } from '../types.js';
 import { documentChanges, ITEM, type KeyChange, undoneChanges } from './changes.js';
 import { addressesIn, hostsOfCluster, lineageOnHosts, sharesHost } from './find.js';
 import type { OlderMatch } from './older.js';
+import { isRiskyRollback } from './rollback.js';
 import type { Revision, RevisionEntry } from './types.js';
 import { withoutHosts } from './update.js';
 
@@ -135,14 +136,22 @@ export function revisionIssue(
 ): PlanIssue | null {
   const acts = changeCount(plan) > 0 || blockingIssues(plan).length > 0;
   const pull = msg`Merge the applied document into yours${suggest('pull')}.`;
-  // Only a warning: going back may be deliberate, also on a CI runner.
-  if (standing.kind !== 'behind' && older !== undefined && acts)
-    return {
-      severity: 'warning',
-      code: standing.kind === 'unknown' ? 'revision-unknown' : 'revision-older',
-      message: msg`The document matches the older ${byline(older.revision)}, so this plan undoes ${byAuthor(current, older.undone)}`,
-      hint: msg`Unless you mean to go back, get the newer document from git, or merge the applied one into yours${suggest('pull')}.`,
-    };
+  const needsOverwrite = (message: Message, advice: Message): PlanIssue =>
+    overwrite
+      ? {
+          severity: 'confirm',
+          code: 'revision-unseen',
+          scope: [`revision ${current.number} at ${current.at}`],
+          message,
+        }
+      : { severity: 'blocker', code: 'revision-unseen', message, hint: orOverwrite(advice, plan.kind) };
+  if (standing.kind !== 'behind' && older !== undefined && acts) {
+    const message = msg`The document matches the older ${byline(older.revision)}, so this plan undoes ${byAuthor(current, older.undone)}`;
+    const hint = msg`Unless you mean to go back, get the newer document from git, or merge the applied one into yours${suggest('pull')}.`;
+    if (isRiskyRollback(plan, older.opensPorts)) return needsOverwrite(message, hint);
+    const code = standing.kind === 'unknown' ? 'revision-unknown' : 'revision-older';
+    return { severity: 'warning', code, message, hint };
+  }
   if (standing.kind === 'current' || standing.kind === 'matching') return null;
   if (standing.kind === 'unknown') {
     if (!acts) return null;
@@ -157,23 +166,15 @@ export function revisionIssue(
     };
   }
   const changes = standing.undone.length === 0 ? [byline(current)] : byAuthor(current, standing.undone);
-  const code = 'revision-unseen';
   const named = (finding: Message): Message =>
     older === undefined ? finding : msg`The document matches the older ${byline(older.revision)}. ${finding}`;
   if (!acts)
     return {
       severity: 'warning',
-      code,
+      code: 'revision-unseen',
       message: named(msg`The document lacks changes that were applied from another computer: ${changes}`),
       hint: pull,
     };
   const message = named(msg`This plan undoes changes that were applied from another computer: ${changes}`);
-  return overwrite
-    ? { severity: 'confirm', code, scope: [`revision ${current.number} at ${current.at}`], message }
-    : {
-        severity: 'blocker',
-        code,
-        message,
-        hint: orOverwrite(pull, plan.kind),
-      };
+  return needsOverwrite(message, pull);
 }
