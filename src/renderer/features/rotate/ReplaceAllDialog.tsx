@@ -23,6 +23,7 @@ export function ReplaceAllDialog() {
   const [review, setReview] = useState<ReplacementReview>();
   const [revoke, setRevoke] = useState<string[]>([]);
   const [removed, setRemoved] = useState(false);
+  const [keepsPrivileged, setKeepsPrivileged] = useState(false);
   const read = useCallback(() => {
     setReview(undefined);
     void run(async (task) =>
@@ -34,6 +35,10 @@ export function ReplaceAllDialog() {
     return cancel;
   }, [read, cancel]);
   const cannotBegin = review === undefined ? error !== null : review.blockers.length > 0;
+  const privileged = review?.tokens.filter((token) => token.privileged && token.revived !== true) ?? [];
+  const revokesNoPrivileged =
+    privileged.length > 0 && !privileged.some(({ accessor }) => revoke.includes(accessor));
+  const isReady = removed && review !== undefined && (keepsPrivileged || !revokesNoPrivileged);
   const prepare = (): void =>
     void run(async () => {
       for (const note of await call('secrets:prepare-replacement', { text: validText() })) notify(note);
@@ -72,12 +77,22 @@ export function ReplaceAllDialog() {
       {!cannotBegin && review !== undefined && review.tokens.length > 0 && (
         <TokenChoice tokens={review.tokens} value={revoke} onChange={setRevoke} />
       )}
+      {!cannotBegin && privileged.length > 0 && (
+        <Checkbox
+          mt="md"
+          label={say(msg`Revoke none of the privileged tokens`)}
+          description={say(msg`To continue, choose this or the privileged tokens to revoke.`)}
+          disabled={!revokesNoPrivileged}
+          checked={keepsPrivileged && revokesNoPrivileged}
+          onChange={(event) => setKeepsPrivileged(event.currentTarget.checked)}
+        />
+      )}
       {error !== null && <ErrorNote error={error} />}
       <DialogButtons onCancel={closeDialog} focusCancel>
         {cannotBegin ? (
           <Button onClick={read}>{say(msg`Try again`)}</Button>
         ) : (
-          <Button color="red" disabled={!removed || review === undefined} onClick={prepare}>
+          <Button color="red" disabled={!isReady} onClick={prepare}>
             {say(msg`Continue`)}
           </Button>
         )}

@@ -35,7 +35,7 @@ export function addRotateCommand(program: Command, act: Act): void {
     )
     .option(
       '--revoke <token>',
-      msg`With --all, also revoke tokens that Raftyard did not create. Give one token’s accessor ID, or a group of tokens: privileged or all (repeatable)`
+      msg`With --all, also revoke tokens that Raftyard did not create. Give one token’s accessor ID, or a group of tokens: privileged, all or none (repeatable). --yes needs it if any such token is privileged`
         .template,
       (token: string, earlier: readonly string[] = []): string[] => [...earlier, token],
     )

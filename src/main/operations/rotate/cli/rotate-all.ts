@@ -1,6 +1,7 @@
 import { RaftyardError } from '../../../../shared/errors.js';
 import {
   type OtherToken,
+  otherTokensText,
   otherTokenText,
   SSH_KEYS_FIRST,
 } from '../../../../shared/plan/security/exposed-access.js';
@@ -12,22 +13,38 @@ import { declined } from '../../../cli/exit.js';
 import { prepareReplacement, reviewReplacement } from '../review.js';
 
 export interface RotateAllOptions extends ExecuteOptions {
-  /** Accessor IDs, `privileged` or `all`. */
+  /** Accessor IDs, `privileged`, `all` or `none`. */
   readonly revoke?: readonly string[];
 }
 
 /** Returns the tokens that `--revoke` names. @throws RaftyardError usage */
 export function namedTokens(tokens: readonly OtherToken[], names: readonly string[]): readonly OtherToken[] {
+  if (names.includes('none') && names.some((name) => name !== 'none'))
+    throw new RaftyardError('usage', msg`--revoke none cannot be combined with another --revoke`);
   const unknown = names.filter(
-    (name) => !['all', 'privileged'].includes(name) && !tokens.some(({ accessor }) => accessor === name),
+    (name) =>
+      !['all', 'privileged', 'none'].includes(name) && !tokens.some(({ accessor }) => accessor === name),
   );
   if (unknown.length > 0)
     throw new RaftyardError('usage', msg`--revoke names no token that can be revoked: ${unknown}`, {
-      hint: msg`Use privileged, all, or an accessor ID that raftyard rotate --all --dry-run lists.`,
+      hint: msg`Use privileged, all, none, or an accessor ID that raftyard rotate --all --dry-run lists.`,
     });
   return tokens.filter(
     ({ accessor, privileged }) =>
       names.includes('all') || names.includes(accessor) || (privileged && names.includes('privileged')),
+  );
+}
+
+/** Whoever had the exposed secrets may have created such a token, which could read the new ones. @throws RaftyardError usage */
+function refuseUndecided(tokens: readonly OtherToken[]): void {
+  const undecided = tokens.filter(({ privileged, revived }) => privileged && revived !== true);
+  if (undecided.length === 0) return;
+  throw new RaftyardError(
+    'usage',
+    msg`privileged tokens that Raftyard did not create would stay valid, and may be able to read the new secrets: ${otherTokensText(undecided)}`,
+    {
+      hint: msg`Nothing was changed. Add --revoke privileged to revoke them all, --revoke with an accessor ID for each one that should go, or --revoke none to keep them.`,
+    },
   );
 }
 
@@ -48,10 +65,16 @@ async function chooseTokens(
   tokens: readonly OtherToken[],
   { revoke, yes }: RotateAllOptions,
 ) {
-  if (revoke === undefined && yes === true) return [];
   const cluster = await app.cluster();
+  const recorded = (await cluster.secrets.opened(topology))?.recordedExposure;
+  if (revoke === undefined && yes === true) {
+    // A replacement that has begun keeps the choice that it began with.
+    const hasBegun = recorded !== undefined && recorded.stage !== 'prepared';
+    if (!hasBegun) refuseUndecided(tokens);
+    return [];
+  }
   // An interrupted run may have revoked them already.
-  const earlier = (await cluster.secrets.opened(topology))?.recordedExposure?.revoke ?? [];
+  const earlier = recorded?.revoke ?? [];
   if (revoke !== undefined)
     return namedTokens(
       tokens,
