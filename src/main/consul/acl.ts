@@ -80,6 +80,10 @@ export interface AclApi {
   aclTokenLinks(): Promise<z.output<typeof tokenLinksAnswer>>;
   /** Lists the tokens with their secrets, which are empty before 1.10. */
   aclTokenSecrets(from?: OtherDatacenter): Promise<z.output<typeof secretsAnswer>>;
+  /** Like {@link aclTokenSecrets}, with the times of creation. `index` is that of the last change to any token; null without headers. */
+  aclTokenOrigins(
+    from?: OtherDatacenter,
+  ): Promise<{ readonly value: z.output<typeof originsAnswer>; readonly index: number | null }>;
   aclPutToken(token: AclTokenSpec, exists: boolean): Promise<void>;
   /** Creates a token that Consul deletes after `ttlMs`. Returns when that is; null if this Consul ignores the limit (before 1.5). */
   aclCreateExpiring(token: Omit<AclTokenSpec, 'services' | 'local'>, ttlMs: number): Promise<string | null>;
@@ -112,6 +116,23 @@ const secretsAnswer = z.array(
       secret: SecretID,
       description: Description,
       local: Local,
+    })),
+);
+
+const originsAnswer = z.array(
+  z
+    .object({
+      AccessorID: z.string(),
+      SecretID: z.string().default(''),
+      Local: z.boolean().default(false),
+      CreateTime: z.string().default(''),
+    })
+    .transform(({ AccessorID, SecretID, Local, CreateTime }) => ({
+      accessor: AccessorID,
+      secret: SecretID,
+      local: Local,
+      // A token from before Consul 1.4 has no time, or the year 1.
+      createdAt: Math.max(0, Date.parse(CreateTime) || 0),
     })),
 );
 
@@ -188,6 +209,15 @@ export function aclMethods({ send, get, put, write, read, refuse }: Requester): 
     aclTokens: (from) => get(tokensAnswer, `/v1/acl/tokens${datacenterQuery(from)}`),
     aclTokenLinks: () => get(tokenLinksAnswer, '/v1/acl/tokens'),
     aclTokenSecrets: (from) => get(secretsAnswer, `/v1/acl/tokens${datacenterQuery(from)}`),
+    async aclTokenOrigins(from) {
+      const path = `/v1/acl/tokens${datacenterQuery(from)}`;
+      const response = await send('GET', path);
+      if (response.status !== 200) return refuse(path, response);
+      return {
+        value: read(originsAnswer, path, response),
+        index: Number(response.headers['x-consul-index']) || null,
+      };
+    },
     async aclPutToken(token, exists) {
       const { accessor, secret, description, policies, local = false } = token;
       const body = JSON.stringify({

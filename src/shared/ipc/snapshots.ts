@@ -39,7 +39,13 @@ export const snapshotChannels = {
   ).answers<PlannedRestore>(),
   /** Restores the snapshot planned last. @param cluster its name, as typed by the user */
   'snapshots:restore': ask(
-    z.strictObject({ task, archive: path, cluster: name, breakLock: z.boolean() }),
+    z.strictObject({
+      task,
+      archive: path,
+      cluster: name,
+      breakLock: z.boolean(),
+      keepDeletedTokens: z.boolean().optional(),
+    }),
   ).answers<Restored>(),
   /** Saves and verifies a snapshot of a datacenter, by default the document’s first. null if the file dialog is dismissed. */
   'snapshots:save': ask(

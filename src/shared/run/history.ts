@@ -21,12 +21,21 @@ export interface RecordedRun extends PastRun {
   readonly interrupted?: true;
 }
 
+/** Identifies the snapshot of a restore, and the datacenter that received it. */
+export interface RestoredSnapshot {
+  readonly datacenter: string;
+  readonly index: number;
+  readonly term: number;
+}
+
 /** A run with the title of its plan, which `--json` does not print. */
 export interface NamedRun extends RecordedRun {
   /** Absent unless the run is done, and in records that an earlier version wrote or rewrote. */
   readonly request?: Message;
   /** It created the cluster. */
   readonly deployment?: true;
+  /** Absent unless it is a restore, and in records that an earlier version wrote or rewrote. */
+  readonly restored?: RestoredSnapshot;
 }
 
 export interface History {

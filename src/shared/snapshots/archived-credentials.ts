@@ -13,15 +13,24 @@ export interface ArchivedToken {
   readonly privileged: boolean;
   /** It is not replicated from the primary datacenter. */
   readonly local: boolean;
+  /** In milliseconds since the epoch; 0 if unknown. */
+  readonly createdAt: number;
 }
 
 /** Go counts seconds from the year 1. https://pkg.go.dev/time#Time.MarshalBinary */
 const SECONDS_BEFORE_1970 = 62_135_596_800;
 
+/** Returns a time in whole milliseconds since the epoch; 0 if it is not set. */
+function millisecondsOf(time: unknown): number {
+  if (!(time instanceof Uint8Array) || time.length < 15) return 0;
+  const view = new DataView(time.buffer, time.byteOffset);
+  const seconds = Number(view.getBigInt64(1)) - SECONDS_BEFORE_1970;
+  return Math.max(0, seconds * 1000 + Math.floor(view.getInt32(9) / 1e6));
+}
+
 function hasExpired(time: unknown, now: number): boolean {
-  if (!(time instanceof Uint8Array) || time.length < 15) return false;
-  const seconds = Number(new DataView(time.buffer, time.byteOffset).getBigInt64(1));
-  return seconds > 0 && (seconds - SECONDS_BEFORE_1970) * 1000 < now;
+  const expiry = millisecondsOf(time);
+  return expiry > 0 && expiry < now;
 }
 
 const textAt = (record: unknown, field: string): string => textOf(inside(record, field)) ?? '';
@@ -57,6 +66,7 @@ export class ArchivedCredentials {
         description: textAt(record, 'Description'),
         privileged,
         local: inside(record, 'Local') === true,
+        createdAt: millisecondsOf(inside(record, 'CreateTime')),
         links: linksOf(record),
       });
   }

@@ -17,7 +17,14 @@ function tokenText({ description, accessor, privileged }: NamedToken): Message {
 
 /** @param canRotate whether Raftyard can replace the cluster's Connect CA */
 export function credentialsText(
-  { replacedTokens, revokedTokens = [], otherTokens, connectRoot, unknown }: OldCredentials,
+  {
+    replacedTokens,
+    revokedTokens = [],
+    deletedTokens = [],
+    otherTokens,
+    connectRoot,
+    unknown,
+  }: OldCredentials,
   canRotate: boolean,
 ): readonly CredentialsNote[] {
   const notes: CredentialsNote[] = [];
@@ -35,6 +42,11 @@ export function credentialsText(
     notes.push({
       note: msg`These revoked tokens are valid for a moment after the restore, until Raftyard has revoked them again:`,
       items: firstOf(revoked.map(tokenText), LISTED),
+    });
+  if (deletedTokens.length > 0)
+    notes.push({
+      note: msg`These tokens were deleted after the snapshot. They are valid for a moment after the restore, until Raftyard has deleted them again:`,
+      items: firstOf(deletedTokens.map(tokenText), LISTED),
     });
   if (otherTokens !== null && otherTokens.length > 0)
     notes.push({

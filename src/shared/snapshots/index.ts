@@ -1,4 +1,5 @@
 /** Snapshot metadata, and the age limit for scheduled snapshots. */
+export { keepingDeletedTokens } from './deleted-tokens.js';
 export { drillVerdict, restoredText, restoreText, unlistedText, writtenSinceText } from './text.js';
 export * from './types.js';
 

@@ -114,6 +114,8 @@ export interface OldCredentials {
   readonly replacedTokens: readonly NamedToken[] | null;
   /** Tokens on the cluster's list of revoked ones, whoever created them; the restore revokes them again. Absent if there are none. */
   readonly revokedTokens?: readonly NamedToken[];
+  /** Users' tokens that were provably deleted after the snapshot; the restore deletes them again. Absent if there are none. */
+  readonly deletedTokens?: readonly NamedToken[];
   /** Tokens that become valid again; null if unknown. */
   readonly otherTokens: readonly NamedToken[] | null;
   /** ID of a Connect CA root that becomes active again; null if there is none, or if `unknown` says so. */

@@ -220,7 +220,12 @@ const COMMANDS: Readonly<Record<string, Command>> = {
   'snapshot verify': ['snapshots:verify'],
   'snapshot restore': [
     'snapshots:restore',
-    { '--datacenter': 'snapshots:plan-restore', '--replace': 'cluster', '--break-lock': 'breakLock' },
+    {
+      '--datacenter': 'snapshots:plan-restore',
+      '--replace': 'cluster',
+      '--keep-deleted-tokens': 'keepDeletedTokens',
+      '--break-lock': 'breakLock',
+    },
   ],
   'snapshot drill': ['snapshots:drill', { '--snapshot': 'file' }],
   'snapshot delete': ['snapshots:delete'],

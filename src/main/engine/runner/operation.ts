@@ -40,7 +40,7 @@ export interface Locks {
 }
 
 /** How the history describes a run. */
-export interface HistoryEntry extends Partial<Pick<NamedRun, 'kind' | 'plan'>> {
+export interface HistoryEntry extends Partial<Pick<NamedRun, 'kind' | 'plan' | 'restored'>> {
   readonly operation: OperationName;
   /** Every user of the hosts can read the title, so it must contain no secret and no free text. */
   readonly title?: Message;

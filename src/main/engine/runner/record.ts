@@ -37,7 +37,7 @@ export class RunRecord implements RunHistory {
     private readonly work?: WorkRecords,
   ) {
     const { topology, context } = site;
-    const { operation, kind = 'apply', plan = '', title, hosts = [] } = entry ?? {};
+    const { operation, kind = 'apply', plan = '', title, restored, hosts = [] } = entry ?? {};
     this.journal = new Journal(context.journalDir, topology.id);
     this.#site = site;
     this.#locks = locks;
@@ -49,6 +49,7 @@ export class RunRecord implements RunHistory {
       who: context.holder,
       kind,
       ...(operation && { operation }),
+      ...(restored && { restored }),
       plan,
       // A document without hosts names no image, and may get its hosts later.
       image: topology.connection === undefined ? topology.image : '',

@@ -19,6 +19,7 @@ const pastRun = z.object({
   titles: z.array(messageSchema).max(10).exactOptional(),
   request: messageSchema.exactOptional(),
   deployment: z.literal(true).exactOptional(),
+  restored: z.object({ datacenter: text, index: z.number(), term: z.number() }).exactOptional(),
   mainStep: text.exactOptional(),
   agents: z.number().exactOptional(),
   end: z

@@ -63,6 +63,7 @@ export function define(
     history: () => ({
       operation: 'restore',
       title: titleOf(agreed),
+      restored: { datacenter: agreed.datacenter, index: agreed.content.index, term: agreed.content.term },
       hosts: serverHostsIn(topology, agreed.datacenter),
       // Nothing has changed until the archive is sent.
       startsLater: true,

@@ -50,6 +50,8 @@ const recordSchema = z.object({
   saved: list(z.object({ path: shown, who: shown })),
   /** The accessor IDs of users' deleted tokens, and the IDs of Connect CA roots, that the archives brought back. */
   returned: names,
+  /** The accessor IDs of the tokens that the restore deletes again. Absent in records of earlier releases, which deleted none. */
+  deleted: names.optional(),
   acls: aclsSchema.nullable(),
   /** Absent if they could not be read. */
   roots: names.optional(),

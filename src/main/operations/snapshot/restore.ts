@@ -11,7 +11,7 @@ import type {
   RestorePart,
   SavedSnapshot,
 } from '../../../shared/snapshots/index.js';
-import { type Message, msg, suggest } from '../../../shared/text/index.js';
+import { firstOf, type Message, msg, suggest } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { upgradeProblem } from '../../../shared/versions/index.js';
 import { type ConsulApi, consulApi } from '../../consul/client.js';
@@ -30,6 +30,7 @@ import { pollUntil, stopIfAborted } from '../../lib/wait.js';
 import { readLeader } from '../../probes/raft.js';
 import { readSnapshot, recordOf, type SnapshotKeys } from '../../store/snapshots/index.js';
 import { readOldCredentials } from './restore-credentials.js';
+import { deleteAgain } from './restore-deleted.js';
 import { readPresentSettings, readPresentTokens, recordedAclsFor } from './restore-present.js';
 import { refuseUnknownHost } from './restore-receiver.js';
 import { previewOpenWork, type RestoreRecord, unfinishedRestore } from './restore-record.js';
@@ -43,6 +44,9 @@ const FOR_LEADER = { everyMs: 500, withinMs: 120_000 };
 const MAX_RETURNED = 500;
 
 const TOKEN_LOST = msg`Your token is not in the snapshot, and is no longer valid. Connect with a token from the time of the snapshot.`;
+
+const notDeletedText = (accessors: readonly string[]): Message =>
+  msg`These deleted tokens may be valid again. Delete them with consul acl token delete: ${accessors}`;
 
 export interface RestoreOptions {
   /** Called when a part of the restore begins. */
@@ -137,7 +141,8 @@ export async function planRestore(
           : ('other' as const),
     }),
   };
-  return { ...planned, oldCredentials: await readOldCredentials(cluster, planned, credentials, earlier) };
+  const past = { earlier, journalDir: context.journalDir };
+  return { ...planned, oldCredentials: await readOldCredentials(cluster, planned, credentials, past) };
 }
 
 /** Sends the archive. @throws RaftyardError that says whether Consul may have restored it */
@@ -209,9 +214,11 @@ export async function restoreSnapshot(
   const revived = new Map<string, RevivedToken>(
     oldCredentials.revokedTokens?.map((one) => [one.accessor, one]),
   );
+  const deleted = (oldCredentials.deletedTokens ?? []).map(({ accessor }) => accessor);
   // Saving what was written since the interruption needs valid tokens.
   if (acls && earlier)
     await repairTokens(cluster, { datacenter, foreign: earlier.snapshot.foreign }, acls, revived);
+  if (earlier) await deleteAgain(cluster, datacenter, deleted);
   const settings = cluster.hosts && (await readPresentSettings(cancellable, datacenter, earlier));
   const notes: Message[] = [];
   const before = await saveSnapshot(
@@ -231,6 +238,7 @@ export async function restoreSnapshot(
     consul: before.consul,
     saved: [...(earlier?.saved ?? []), { path: before.path, who: context.holder }],
     returned: [...new Set(returned)].filter((id) => id !== null).slice(0, MAX_RETURNED),
+    deleted,
     acls: acls?.recorded ?? null,
     ...(settings && { roots: visibleIn(settings.roots), autopilot: visibleIn(settings.autopilot) }),
   };
@@ -242,7 +250,10 @@ export async function restoreSnapshot(
     if (lost?.state === 'unavailable')
       notes.push(msg`Could not check whether your token is still valid: ${lost.gap.reason}`);
     const isValid = lost?.state === 'complete' ? !lost.value : null;
-    if (isValid === false) return { ...saved, tokens: false, found: null, notes: [...notes, TOKEN_LOST] };
+    if (isValid === false) {
+      const left = deleted.length === 0 ? [] : [notDeletedText(deleted)];
+      return { ...saved, tokens: false, found: null, notes: [...notes, TOKEN_LOST, ...left] };
+    }
     let tokens: boolean | null = isValid;
     if (acls) {
       onPart(msg`Restoring this computer’s tokens`, 'tokens');
@@ -250,6 +261,8 @@ export async function restoreSnapshot(
       if (acls.gap !== undefined) notes.push(uncheckedRevocations(msg`${acls.gap.reason}`));
       notes.push(...acls.notes, ...revokedAgainNotes([...revived.values()]));
     }
+    await deleteAgain(cluster, datacenter, deleted);
+    if (deleted.length > 0) notes.push(msg`Deleted these tokens again: ${firstOf(deleted)}`);
     const restored = { ...saved, tokens, revokedAgain: [...revived.keys()], notes, found: null };
     if (keepCatalog) return restored;
     if (settings) {
@@ -268,9 +281,9 @@ export async function restoreSnapshot(
       : { ...restored, notes: [...notes, msg`Could not count the keys: ${data.gap.reason}`] };
   };
   const notReady = (cause: unknown): never => {
-    const hint = cluster.hosts
-      ? msg`Repeat the restore to finish it.`
-      : msg`Check the state of the cluster${suggest('status')}.`;
+    const check = msg`Check the state of the cluster${suggest('status')}.`;
+    const withoutRecord = deleted.length === 0 ? check : msg`${check} ${notDeletedText(deleted)}`;
+    const hint = cluster.hosts ? msg`Repeat the restore to finish it.` : withoutRecord;
     throw new RaftyardError(
       toEnvelope(cause).code,
       msg`the snapshot is restored, but the cluster is not ready yet: ${errorText(cause)}`,

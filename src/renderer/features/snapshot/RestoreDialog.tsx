@@ -1,7 +1,12 @@
-import { Button, Group, Loader, Select, TextInput } from '@mantine/core';
+import { Button, Checkbox, Group, Loader, Select, TextInput } from '@mantine/core';
 import { useEffect, useRef, useState } from 'react';
 import { advisedRestore } from '../../../shared/live/restore-advice.js';
-import { restoredText, restoreText, type StoredSnapshot } from '../../../shared/snapshots/index.js';
+import {
+  keepingDeletedTokens,
+  restoredText,
+  restoreText,
+  type StoredSnapshot,
+} from '../../../shared/snapshots/index.js';
 import { snapshotLabel, snapshotToOffer } from '../../../shared/snapshots/label.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/index.js';
@@ -56,6 +61,7 @@ export function RestoreDialog({
   const isListedWhole = complete && !hasUnread;
   if (chosen === undefined && isListedWhole && offered !== undefined) setChosen({ name: offered.name });
   const [datacenter, setDatacenter] = useState<string>();
+  const [keepDeletedTokens, setKeepDeletedTokens] = useState(false);
   const [typed, setTyped] = useState('');
   const [outcome, setOutcome] = useState<Outcome | null>(null);
   const { running, note, error, run, cancel } = useTask('restore');
@@ -71,17 +77,19 @@ export function RestoreDialog({
       mounted.current = false;
     };
   }, []);
-  const planned = plan.data;
+  const planned = plan.data && keepDeletedTokens ? keepingDeletedTokens(plan.data) : plan.data;
   const ready = planned !== undefined && !running && typed === cluster.name;
   const restore = async (breakLock: boolean): Promise<void> => {
     if (!ready) return;
     const { archive } = planned;
     // A menu command can replace the dialog while the restore continues.
     const done = await run((task) =>
-      call('snapshots:restore', { task, archive, cluster: typed, breakLock }).catch((failure: unknown) => {
-        if (!mounted.current) notifyError(failure);
-        throw failure;
-      }),
+      call('snapshots:restore', { task, archive, cluster: typed, breakLock, keepDeletedTokens }).catch(
+        (failure: unknown) => {
+          if (!mounted.current) notifyError(failure);
+          throw failure;
+        },
+      ),
     );
     if (done === null) return;
     const { pending = [], ...settled } = done;
@@ -97,6 +105,7 @@ export function RestoreDialog({
     if (next === null) return;
     setChosen(next);
     setDatacenter(undefined);
+    setKeepDeletedTokens(false);
   };
   const offer = planned === undefined ? null : restoreText(cluster, planned, Date.now(), language);
   const datacenters = useDatacenterNames(cluster);
@@ -186,6 +195,15 @@ export function RestoreDialog({
               )}
             </div>
           ))}
+          {plan.data?.oldCredentials.deletedTokens !== undefined && (
+            <Checkbox
+              mt="sm"
+              label={say(msg`Bring back the deleted tokens`)}
+              checked={keepDeletedTokens}
+              disabled={running}
+              onChange={(event) => setKeepDeletedTokens(event.currentTarget.checked)}
+            />
+          )}
           <div role="status">
             {plan.loading && (
               <Group gap={8}>

@@ -20,7 +20,10 @@ export async function history(app: App, file: string): Promise<number> {
   const { say } = app.style;
   if (app.json)
     app.result<'history'>({
-      runs: runs.map(({ request: _title, deployment: _deployment, ...run }: NamedRun): RecordedRun => run),
+      runs: runs.map(
+        ({ request: _title, deployment: _deployment, restored: _restored, ...run }: NamedRun): RecordedRun =>
+          run,
+      ),
       unread,
       rehearsals,
     });

@@ -103,6 +103,10 @@ export function addSnapshotCommands(program: Command, act: Act): void {
       msg`In a script, give the cluster’s name to confirm that its data will be replaced (--yes is not enough)`
         .template,
     )
+    .option(
+      '--keep-deleted-tokens',
+      msg`Also bring back the ACL tokens that were deleted after the snapshot`.template,
+    )
     .option(...DRY_RUN)
     .option(...BREAK_LOCK)
     .option(...JSON_LINES)

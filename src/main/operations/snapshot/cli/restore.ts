@@ -1,4 +1,5 @@
 import {
+  keepingDeletedTokens,
   type PlannedRestore,
   restoredText,
   restoreText,
@@ -17,6 +18,7 @@ export interface RestoreSnapshotOptions extends VaultOptions {
   readonly datacenter?: string;
   /** Name of the cluster: consent given in advance. */
   readonly replace?: string;
+  readonly keepDeletedTokens?: boolean;
   readonly breakLock?: boolean;
 }
 
@@ -29,6 +31,8 @@ function show(app: App, topology: Topology, planned: PlannedRestore): void {
     app.note(note);
     for (const item of items) app.err.line(`  ${app.errStyle.say(item)}`);
   }
+  if (planned.oldCredentials.deletedTokens !== undefined)
+    app.err.line(msg`To bring the deleted tokens back, add --keep-deleted-tokens.`);
 }
 
 const confirm = (app: App, topology: Topology, given: string | undefined): Promise<void> =>
@@ -51,7 +55,8 @@ export async function restoreSnapshot(
   const { signal } = app;
   const source = await snapshots.findToRestore(cluster, wanted, topology, signal);
   await snapshots.open(cluster, source, topology, signal, async (archive) => {
-    const planned = await snapshots.planRestore(cluster, topology, archive, options.datacenter, signal);
+    const review = await snapshots.planRestore(cluster, topology, archive, options.datacenter, signal);
+    const planned = options.keepDeletedTokens === true ? keepingDeletedTokens(review) : review;
     show(app, topology, planned);
     const { oldCredentials } = planned;
     if (app.dryRun) {

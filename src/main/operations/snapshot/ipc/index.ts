@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { RaftyardError } from '../../../../shared/errors.js';
 import type { Request } from '../../../../shared/ipc/index.js';
-import type { PlannedRestore } from '../../../../shared/snapshots/index.js';
+import { keepingDeletedTokens, type PlannedRestore } from '../../../../shared/snapshots/index.js';
 import { type Message, msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import { topologyOf } from '../../../engine/state/topology-of.js';
@@ -135,7 +135,7 @@ export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks, dialo
         held = { topology, target: targetOf(topology), place, planned };
         return planned;
       }),
-    'snapshots:restore': ({ task, archive, cluster: typedName, breakLock }) =>
+    'snapshots:restore': ({ task, archive, cluster: typedName, breakLock, keepDeletedTokens }) =>
       tasks.run(task, async (signal) => {
         if (
           held === null ||
@@ -144,7 +144,8 @@ export function snapshotHandlers(cluster: ClusterOperations, tasks: Tasks, dialo
           held.target !== targetOf(held.topology)
         )
           throw new RaftyardError('plan-outdated', msg`this restore was not confirmed`);
-        const { topology, place, planned } = held;
+        const { topology, place } = held;
+        const planned = keepDeletedTokens === true ? keepingDeletedTokens(held.planned) : held.planned;
         const note = tasks.note(task);
         let part = msg`Restoring`;
         let allowCancel: (() => void) | undefined;
