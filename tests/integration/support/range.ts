@@ -35,7 +35,7 @@ import {
   planApply,
 } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
-import { type Rendered, renderMessages } from '../../../src/shared/text/index.js';
+import { english, type Rendered, renderMessages } from '../../../src/shared/text/index.js';
 import { readTopology, setField } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import type { ImageFamilyName } from '../../../src/shared/values/index.js';
@@ -242,7 +242,19 @@ interface RunOptions extends Pick<ApplyOptions, 'secrets' | 'imageArchive'> {
   onStep?(event: ProgressEvent): void;
 }
 
-/** Makes a change as `--yes` does. `test:more` confirms a plan instead, which the product then makes again under the hosts' locks. */
+const needsConsentToGoBack = ({ issues }: Plan): boolean =>
+  issues.some(
+    ({ severity, message }) =>
+      severity === 'blocker' && /^The document matches the older/.test(english(message)),
+  );
+
+/** Returns the change with `--overwrite`; undefined if it has no such option. */
+function overwriting(change: Change): Change | undefined {
+  if (change.kind === 'apply') return { ...change, options: { ...change.options, overwrite: true } };
+  return change.kind === 'destroy' ? { ...change, overwrite: true } : undefined;
+}
+
+/** Makes a change as `--yes` does, and with `--overwrite` if the test goes back to an earlier document. `test:more` confirms a plan instead, which the product then makes again under the hosts' locks. */
 export async function runChange(topology: Topology, change: Change, options: RunOptions): Promise<Applied> {
   const { secrets, imageArchive, breakLock = false, signal = new AbortController().signal } = options;
   const events: Rendered<ProgressEvent>[] = [];
@@ -251,9 +263,10 @@ export async function runChange(topology: Topology, change: Change, options: Run
     options.onStep?.(event);
   };
   const operations = operationsOn(topology, secrets);
+  let planned: PlannedChange | undefined;
   try {
     const run = { signal, onEvent, breakLock };
-    let planned = more.MORE
+    planned = more.MORE
       ? await operations.plan(topology, change, { signal, imageArchive, apply: true })
       : undefined;
     const review = async (shown: PlannedChange): Promise<boolean> => {
@@ -265,6 +278,10 @@ export async function runChange(topology: Topology, change: Change, options: Run
       : operations.planAndApply(topology, change, { ...run, imageArchive, review }));
     if (planned === undefined || summary === null) throw new Error('the change ran without a plan');
     return { plan: planned.plan, summary: renderMessages(summary), events };
+  } catch (error) {
+    const again = planned && needsConsentToGoBack(planned.plan) && overwriting(change);
+    if (!again) throw error;
+    return await runChange(topology, again, options);
   } finally {
     if (secrets !== undefined) await sourceOf(secrets).reload();
   }
