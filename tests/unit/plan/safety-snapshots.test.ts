@@ -119,11 +119,23 @@ describe('the snapshot before a deletion', () => {
         { snapshotAccess: { token: false, refused: {} } },
       ),
     ],
-  ])('is replaced by a confirmation in the first line if %s', (why, plan) => {
+  ])('is replaced by copies of the data in a destroy if %s', (why, plan) => {
     expect(sources(plan)).toEqual([]);
     expect(blockingIssues(plan)).toEqual([]);
-    expect(plan.issues[0]).toMatchObject({ severity: 'confirm', code: 'no-snapshot' });
-    expect(outline(plan)[0]).toBe(`Cannot save a snapshot of dc1 first: ${why}.`);
+    const copies = stepsOfKind(plan, 'data-backup');
+    expect(renderMessages(copies[0])).toMatchObject({ before: `no snapshot is possible: ${why}` });
+    for (const step of stepsOfKind(plan, 'volume-remove'))
+      expect([...before(plan, step)]).toEqual(expect.arrayContaining(copies.map(({ id }) => id)));
+  });
+
+  it('blocks a destroy that cannot copy the data either, until it is declined', () => {
+    const stopped = afterLoss(five, 'stopped', 'stopped', 'lost');
+    const withoutRoot = on(stopped, 'docker01', (found) => ({ ...found, root: 'none' }));
+    const noCopy = (plan: Plan) => renderMessages(plan.issues.filter(({ code }) => code === 'no-copy'));
+    expect(noCopy(planDestroy(five, withoutRoot))).toMatchObject([
+      { severity: 'blocker', hint: expect.stringMatching(/destroy FILE --keep-data.*--no-snapshot/) },
+    ]);
+    expect(noCopy(planDestroy(five, withoutRoot, { snapshot: false }))).toEqual([]);
   });
 
   it('is named in the summary, with the way to restore it', () => {
