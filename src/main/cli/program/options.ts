@@ -30,7 +30,7 @@ export const VERBOSE = [
 ] as const;
 export const OVERWRITE = [
   '--overwrite',
-  msg`Continue even if that undoes changes that were applied from another computer (--yes is not enough)`
+  msg`Continue even if that undoes changes that were applied after this document (--yes is not enough)`
     .template,
 ] as const;
 export const BREAK_LOCK = [
