@@ -22,6 +22,8 @@ export interface Workplace {
   readonly folder: string;
   readonly passphraseFile: string;
   readonly signal: AbortSignal;
+  /** Returns whether the operator has edited a document back to an earlier state. */
+  goesBack?(file: string): boolean;
   log(text: string): void;
 }
 
@@ -70,7 +72,10 @@ export class Computer {
     const vault = ['init', 'pull', 'import'].includes(words[0] ?? '')
       ? []
       : ['--vault-passphrase-file', passphraseFile];
-    const argv = [...program, ...words, ...vault];
+    const [command = '', file = ''] = words;
+    const consent =
+      ['plan', 'apply'].includes(command) && this.workplace.goesBack?.(file) ? ['--overwrite'] : [];
+    const argv = [...program, ...words, ...consent, ...vault];
     const env = { ...process.env, RAFTYARD_HOME: this.home };
     const started = Date.now();
     const ended = await new Promise<Ended>((resolve) => {
@@ -87,7 +92,9 @@ export class Computer {
       this.passphraseFile = words[words.indexOf('--new-passphrase-file') + 1] ?? passphraseFile;
     const took = Math.round((Date.now() - started) / 1000);
     const end = `${ended.code === null ? 'killed' : `exit ${ended.code}`}, ${took} s`;
-    this.workplace.log(`${this.name}$ raftyard ${words.join(' ')}\n${ended.stdout}${ended.stderr}${end}\n`);
+    this.workplace.log(
+      `${this.name}$ raftyard ${[...words, ...consent].join(' ')}\n${ended.stdout}${ended.stderr}${end}\n`,
+    );
     return ended;
   }
 

@@ -49,6 +49,8 @@ export class Operator {
   #settings = 0;
   #grants: string[] = [];
   #computer: Computer;
+  /** What the document has deployed, edit by edit. */
+  readonly #versions: string[] = [];
 
   constructor(
     readonly folder: string,
@@ -205,6 +207,13 @@ export class Operator {
       })),
     };
     writeFileSync(this.file, stringify(document));
+    const version = stringify({ ...document, hosts: undefined });
+    if (version !== this.#versions.at(-1)) this.#versions.push(version);
+  }
+
+  /** Only the operator's own edit is a reason for `--overwrite`, never a piece of advice. */
+  goesBack(file: string): boolean {
+    return file === this.file && this.#versions.slice(0, -1).includes(this.#versions.at(-1) ?? '');
   }
 
   log(text: string): void {

@@ -121,7 +121,7 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
     },
   },
   openssh: null,
-  overwrite: { label: msg`Overwrite their changes…`, run: askOverwrite },
+  overwrite: { label: msg`Overwrite the newer changes…`, run: askOverwrite },
   pin: { label: msg`Show the image`, run: () => useUi.getState().goToField(['image']) },
   plan,
   'prometheus-credentials': null,

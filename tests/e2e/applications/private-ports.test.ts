@@ -86,6 +86,7 @@ more.describe('on rented servers', () => {
     await awaitReach('private + 192.0.2.50');
     await reach.click();
     await page.getByTestId('open-again').click();
+    await plan.overwrite();
     await page.getByText('may connect: cache (6379)').waitFor({ timeout: 120_000 });
     expect(await plan.apply()).toBe('done');
     await awaitReach('open');

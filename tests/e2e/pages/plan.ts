@@ -63,6 +63,15 @@ export class PlanPage extends Screen {
     await this.counts.waitFor({ timeout: 60_000 });
   }
 
+  /** Plans again with the consent to undo a newer revision. */
+  async overwrite(): Promise<void> {
+    await this.page.getByTestId('hint-overwrite').click({ timeout: 120_000 });
+    await this.page.getByTestId('confirm-override').click();
+    await this.issue('revision-unseen')
+      .and(this.page.locator('[data-severity="confirm"]'))
+      .waitFor({ timeout: 120_000 });
+  }
+
   /** The upgrade path, with the state of each part. */
   get upgrade(): Locator {
     return this.page.getByTestId('upgrade-way');

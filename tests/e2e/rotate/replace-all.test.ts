@@ -54,9 +54,14 @@ it.runIf(more.MORE)(
     expect(await next.count()).toBe(0);
     await rootScript(topology, 'docker01', 'docker unpause consul01');
     await dialog.getByRole('button', { name: 'Try again' }).click();
-    await dialog.getByLabel(/back door/).check({ timeout: 60_000 });
+    const none = dialog.getByLabel('Revoke none of the privileged tokens');
+    await none.check({ timeout: 60_000 });
     expect(await next.isDisabled()).toBe(true);
     await dialog.getByLabel('I have removed them').check();
+    expect(await next.isEnabled()).toBe(true);
+    await none.uncheck();
+    expect(await next.isDisabled()).toBe(true);
+    await dialog.getByLabel(/back door/).check();
     await next.click();
     await questions.passphrase(OLD, { isNew: true });
     await dialog.getByText('this passphrase protected the exposed secrets').waitFor();

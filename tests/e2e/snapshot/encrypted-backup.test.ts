@@ -64,7 +64,7 @@ it('encrypts with a passphrase, and restores the file alone on another computer'
   expect(await agent.http('GET', 'kv/price?raw')).toBe('saved');
 });
 
-more.it('names the revoked tokens and the old Connect CA that a restore brings back', async () => {
+it('names the deleted tokens and the old Connect CA of a snapshot, and brings the tokens back only on request', async () => {
   const agent = await plainConsul({ acl: true, config: { connect: { enabled: true } } });
   const tokens = [
     { Description: 'dashboard' },
@@ -91,6 +91,18 @@ more.it('names the revoked tokens and the old Connect CA that a restore brings b
     `dashboard (accessor ${created[0]?.AccessorID})`,
   ]);
   for (const { SecretID } of created) expect(await page.content()).not.toContain(SecretID);
+
+  const restore = async (): Promise<string> => {
+    await page.getByTestId('restore-name').fill(`dc1@127.0.0.1:${agent.ports.http}`);
+    await page.getByTestId('restore-snapshot').click();
+    await page.getByTestId('restored').getByRole('button', { name: 'Close' }).click({ timeout: 90_000 });
+    return await agent.http('GET', 'acl/tokens');
+  };
+  expect(await restore()).not.toContain('laptop');
+  await page.getByTestId('open-restore').click();
+  await page.getByLabel('Bring back the deleted tokens').check();
+  await page.getByText('The restore brings back 2 tokens').waitFor();
+  expect(await restore()).toContain('laptop');
 });
 
 more.it('uploads a large snapshot in parts, each with its length', async () => {

@@ -195,16 +195,18 @@ describe('the tokens of a secured cluster', () => {
     expect(restored.tokens).toBe(false);
     expect(restored.notes.map((note) => english(note))).toEqual([
       expect.stringMatching(/revoked again: .*rotate --all/),
+      `Deleted these tokens again: ${LAPTOP.accessor}`,
     ]);
     expect(restored.revokedAgain).toEqual(oldCredentials.revokedTokens?.map(({ accessor }) => accessor));
     expect(oldCredentials).toEqual({
       replacedTokens: own,
       revokedTokens: own,
-      otherTokens: [{ accessor: LAPTOP.accessor, description: 'laptop', privileged: true }],
+      deletedTokens: [{ accessor: LAPTOP.accessor, description: 'laptop', privileged: true }],
+      otherTokens: [],
       connectRoot: null,
       unknown: [],
     });
-    expect(await valid([...inFirst, LAPTOP.secret])).toEqual([...inFirst.map(() => false), true]);
+    expect(await valid([...inFirst, LAPTOP.secret])).not.toContain(true);
     const shop = secrets.value(applicationToken('shop'));
     expect(await curl('docker01', shop, '-X PUT -d 1 /v1/kv/shop/a')).toContain('true');
     await works();
@@ -219,7 +221,9 @@ describe('the tokens of a secured cluster', () => {
     await apply();
     const { notes, oldCredentials } = await restore(unknown);
     expect(oldCredentials.connectRoot).toMatch(/^[\da-f:]+$/);
-    expect(await valid([prometheus])).toEqual([false]);
+    // The new servers never had the application's token, which proves no deletion.
+    expect(oldCredentials.deletedTokens).toBeUndefined();
+    expect(await valid([prometheus, APP])).toEqual([false, true]);
     prometheus = await scrapeToken();
     expect(notes.map((note) => english(note))).toEqual([expect.stringContaining('new certificate: web1')]);
     await works();

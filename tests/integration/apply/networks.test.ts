@@ -91,7 +91,7 @@ more.describe('a server and two clients', () => {
     await apply(byPeer);
     expect(await rules('docker01')).not.toContain(network);
     expect(await rules('docker01')).toContain(byPeer.hosts[2]?.advertise);
-    await apply(byNetwork);
+    await apply(byNetwork, '--overwrite');
     expect(await rules('docker01')).not.toContain(byPeer.hosts[2]?.advertise);
     expect(await agents()).toEqual(before);
     expect((await run('status', byNetwork)).code).toBe(0);
@@ -112,7 +112,7 @@ more.describe('a server and two clients', () => {
     const hosts = byNetwork.hosts.map((host) =>
       host.name === 'docker02' ? { ...host, ssh: { ...host.ssh, port: 9 } } : host,
     );
-    const { code, stdout } = await run('apply', { ...byNetwork, hosts }, '--yes');
+    const { code, stdout } = await run('apply', { ...byNetwork, hosts }, '--yes', '--overwrite');
     expect(code).toBe(1);
     expect(stdout).toMatch(/docker02 +unreachable/);
     expect(await changedHosts(byNetwork)).toEqual([]);

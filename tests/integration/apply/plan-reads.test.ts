@@ -190,7 +190,7 @@ it('under Consul’s own rate limit, a removal revokes the token or names the li
   if (code === 0) await until('it is revoked', 10_000, async () => /ACL not found/.test(await ask()));
   else expect(stdout).toMatch(/rate limit/);
   save();
-  await run('apply', '--yes');
+  await run('apply', '--yes', '--overwrite');
   await output(0, 'apply', '--yes');
   expect(await ask()).toContain('ACL not found');
 });

@@ -1,12 +1,14 @@
 /** Changing the document of a running cluster re-creates the servers one at a time, and preserves the data. */
 
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { preflight } from '../../../src/main/engine/index.js';
 import type { ProgressEvent } from '../../../src/main/engine/types.js';
 import { history } from '../../../src/main/features/history/read.js';
+import type { Change } from '../../../src/main/operations/cluster.js';
 import { holder } from '../../../src/main/store/process-identity.js';
-import { changeCount, driftOf, planApply } from '../../../src/shared/plan/index.js';
+import { blockingIssues, changeCount, driftOf, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan, Step } from '../../../src/shared/plan/types.js';
+import { english } from '../../../src/shared/text/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { containerIds } from '../support/inspect.js';
 import { putKey, readKey } from '../support/keys.js';
@@ -16,6 +18,7 @@ import {
   CONSUL,
   changesLeft,
   onHost,
+  operationsOn,
   PROGRIUM,
   planFor,
   rangeDocument,
@@ -102,6 +105,38 @@ describe('a live cluster whose document changes', () => {
     for (const [index, step] of replaced.slice(1).entries())
       expect(step.needs, step.id).toContain(replaced[index]?.id);
     expect(stepsOf(plan, 'quorum').map(({ needs }) => needs)).toEqual([replaced.map(({ id }) => id)]);
+  });
+
+  it('restarts no agent whose disk is full, whether the plan or only the run finds that', async () => {
+    const ids = await containerIds(first);
+    const [{ host = '', node = '' } = {}] = stepsOf(await planFor(changed), 'container-replace');
+    const data = await rootScript(first, host, 'echo /var/lib/docker/volumes/raftyard-*/_data');
+    // The running container keeps the directory that this hides.
+    await rootScript(first, host, `mount -t tmpfs -o size=20m,nr_inodes=150 small ${data}`);
+    onTestFinished(async () => void (await rootScript(first, host, `umount ${data}`)));
+    const refusal = `${node} cannot be restarted, because the disk at ${data} is full`;
+    const operations = operationsOn(first);
+    const { signal } = new AbortController();
+    const blockers = async (topology: Topology, change: Change): Promise<string[]> =>
+      blockingIssues((await operations.plan(topology, change, { signal })).plan).map(({ message }) =>
+        english(message),
+      );
+
+    await rootScript(first, host, `cd ${data}; touch $(seq 60)`);
+    expect(await blockers(first, { kind: 'restart', request: {} })).toEqual([
+      `${refusal}: almost no inodes are left`,
+    ]);
+    const fill = `head -c 15M /dev/zero >${data}/filler`;
+    await rootScript(first, host, `rm ${data}/*; ${fill}`);
+    expect(await blockers(changed, { kind: 'apply', options: {} })).toEqual([refusal]);
+    expect(await blockers(first, { kind: 'destroy', keepData: false })).toEqual([]);
+
+    await rootScript(first, host, `rm ${data}/filler`);
+    const review = async (): Promise<boolean> => (await rootScript(first, host, fill)) === '';
+    const run = { signal, review, onEvent: () => undefined, breakLock: false };
+    const summary = await operations.planAndApply(changed, { kind: 'apply', options: {} }, run);
+    expect(summary?.failed.map(({ error }) => english(error.message))).toEqual([refusal]);
+    expect(await containerIds(first)).toEqual(ids);
   });
 
   it('re-creates the servers one by one: writes pause for one election only, and none is lost', async () => {

@@ -1,7 +1,8 @@
 /** Old copies of a document, second computers and unreachable hosts cannot overwrite a secured cluster. */
 
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { LocalRecords } from '../../../src/main/engine/lineage/local-records.js';
 import { serialiseTopology } from '../../../src/shared/topology/index.js';
@@ -148,11 +149,29 @@ describe('a cluster that two computers manage', { timeout: 300_000 }, () => {
       expect((await cy.must('plan', cy.file)).text).toMatch(older);
       await cy.must('pull', cy.file, '--yes');
       expect(cy.document).toContain('billing');
-      expect((await runner.must('apply', runner.file, '--yes')).text).toMatch(older);
+      expect((await runner.must('apply', runner.file, '--yes', '--overwrite')).text).toMatch(older);
       ann.write(old);
       await ann.must('apply', ann.file, '--yes');
     },
   );
+
+  it('reopens no private port for an older document on a fresh computer, unless --overwrite says so', async () => {
+    const runner = new Computer();
+    const old = ann.document;
+    runner.write(old);
+    await runner.must('secrets', 'restore', kit, '--kit-passphrase-file', runner.passphrase);
+    ann.write(`${old}privatePorts: [5432]\n`);
+    await ann.must('apply', ann.file, '--yes');
+    const refused = await runner.unlocked('apply', runner.file, '--yes');
+    expect([refused.code, refused.text]).toEqual([
+      1,
+      expect.stringMatching(/matches the older.*privatePorts\.5432.*apply --overwrite/),
+    ]);
+    await ann.must('plan', ann.file, '--detailed-exitcode');
+    await runner.must('apply', runner.file, '--yes', '--overwrite');
+    ann.write(old);
+    await ann.must('plan', ann.file, '--detailed-exitcode');
+  });
 
   it('gets a lineage without a change or a restart if an earlier version deployed it', async () => {
     const state = '/opt/consul/.raftyard/state.json';
@@ -210,4 +229,15 @@ describe('a cluster that two computers manage', { timeout: 300_000 }, () => {
     expect(await rootScript(all, 'docker02', 'find /opt/consul -name billing.env')).toBe('');
     expect(records.seen(applied.lineage)?.id).toBe(applied.id);
   }, 300_000);
+
+  it('has its data copied before a computer without its secrets destroys it', async () => {
+    const runner = new Computer();
+    runner.write((await revision()).document);
+    const destroyed = await runner.run('destroy', runner.file, '--yes');
+    expect(destroyed.code, destroyed.text).toBe(0);
+    expect(await rootScript(all, 'docker01', 'docker volume ls -q')).toBe('');
+    const folder = join(runner.home, 'snapshots', all.id, 'data');
+    const [copy = ''] = readdirSync(folder).filter((name) => name.endsWith('.tar.gz'));
+    expect(gunzipSync(readFileSync(join(folder, copy))).includes('shop/order')).toBe(true);
+  });
 });

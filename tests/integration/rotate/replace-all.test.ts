@@ -125,6 +125,8 @@ describe.each(SHAPES.slice(0, more.MORE ? undefined : 1))(
         ann.file,
         '--all',
         '--yes',
+        '--revoke',
+        'none',
         '--new-passphrase-file',
         ann.passphrase,
       );
@@ -132,6 +134,14 @@ describe.each(SHAPES.slice(0, more.MORE ? undefined : 1))(
         code: 64,
         text: expect.stringContaining('protected the exposed secrets'),
       });
+      expect(readFileSync(file, 'utf8')).toBe(before);
+    });
+
+    it('changes nothing until it is told which privileged tokens go', async () => {
+      const before = readFileSync(file, 'utf8');
+      const refused = await ann.unlocked('rotate', ann.file, '--all', '--yes', '--new-passphrase-file', next);
+      expect(refused).toMatchObject({ code: 64, text: expect.stringMatching(/back door.*--revoke none/) });
+      expect(refused.text).not.toContain('dashboard');
       expect(readFileSync(file, 'utf8')).toBe(before);
     });
 
@@ -200,6 +210,25 @@ describe.each(SHAPES.slice(0, more.MORE ? undefined : 1))(
       expect(await worksInPrimary(made.plain)).toBe(true);
       await until('no stolen token works', 60_000, async () => (await workingTokens()).length === 0);
       await bob.must('plan', bob.file, '--detailed-exitcode');
+    });
+
+    it.runIf(east)('keeps a deleted local token deleted in the other datacenter', async () => {
+      const management = (await secretsIn(file, NEW)).token(MANAGEMENT_TOKEN);
+      const local = () => ({
+        accessor: randomUUID(),
+        secret: randomUUID(),
+        description: '',
+        policies: [],
+        local: true,
+      });
+      const [kept, deleted, path] = [local(), local(), join(ann.folder, 'east.snap')];
+      await until('the new token is replicated', 60_000, () => works(management ?? ''));
+      for (const token of [kept, deleted])
+        await asking(topology, last, management, (api) => api.aclPutToken(token, false));
+      await ann.must('snapshot', 'save', ann.file, '--datacenter', 'east', '--out', path);
+      await asking(topology, last, management, (api) => api.aclDeleteToken(deleted.accessor));
+      await ann.must('snapshot', 'restore', ann.file, path, '--replace', 'shop');
+      expect([await works(kept.secret), await works(deleted.secret)]).toEqual([true, false]);
     });
 
     it('reports a revoked token that exists again, and revokes it in a recovery', async () => {

@@ -1,4 +1,5 @@
 /** Operators with root on the hosts regain control of a cluster whose current secrets nobody has, replace its CA, and finish each other's changes. */
+import { randomUUID } from 'node:crypto';
 import { copyFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -196,6 +197,49 @@ describe('a cluster whose latest secrets are lost', { timeout: 300_000 }, () => 
     expect(text).not.toContain('accept a former one');
     expect((await managing(dee, (api) => api.autopilotConfiguration()))?.values.maxTrailingLogs).toBe(777);
     await expectFinished(dee);
+  });
+
+  it('keeps a deleted token deleted when another computer finishes the restore, unless it is asked for', async () => {
+    const admin = {
+      accessor: randomUUID(),
+      secret: randomUUID(),
+      description: 'admin',
+      policies: ['global-management'],
+    };
+    const isValid = async () =>
+      (await asking(topology, 'docker01', admin.secret, (api) => api.aclSelf())) !== null;
+    const withAdmin = join(dee.folder, 'admin.snap');
+    const words = ({ file }: Computer) => ['snapshot', 'restore', file, withAdmin, '--replace', 'shop'];
+    await managing(dee, (api) => api.aclPutToken(admin, false));
+    await dee.must('snapshot', 'save', dee.file, '--out', withAdmin);
+    await managing(dee, (api) => api.aclDeleteToken(admin.accessor));
+    const eve = colleague(dee);
+    await dee.killAt(RECEIVED, ...words(dee));
+    expect((await eve.must(...words(eve))).text).toMatch(
+      /deleted after the snapshot[^:]*: admin .*--keep-deleted-tokens/,
+    );
+    expect(await isValid()).toBe(false);
+    expect((await dee.must(...words(dee), '--dry-run')).text).toContain('deleted after the snapshot');
+    await dee.must(...words(dee), '--keep-deleted-tokens');
+    expect(await isValid()).toBe(true);
+    await managing(dee, (api) => api.aclDeleteToken(admin.accessor));
+  });
+
+  it('takes no token for deleted that the restore of an earlier snapshot has removed', async () => {
+    const [before, after] = [join(dee.folder, 'before.snap'), join(dee.folder, 'after.snap')];
+    await dee.must('snapshot', 'save', dee.file, '--out', before);
+    await managing(dee, (api) =>
+      api.aclPutToken({ accessor: randomUUID(), description: 'shop', policies: [] }, false),
+    );
+    await dee.must('snapshot', 'save', dee.file, '--out', after);
+    await dee.must('snapshot', 'restore', dee.file, before, '--replace', 'shop');
+    const eve = colleague(dee);
+    const { stdout } = await eve.must('snapshot', 'restore', eve.file, after, '--dry-run', '--json');
+    const { deletedTokens, otherTokens } = JSON.parse(stdout.split('\n')[0] ?? '').oldCredentials;
+    expect([deletedTokens, otherTokens]).toEqual([
+      undefined,
+      [expect.objectContaining({ description: 'shop' })],
+    ]);
   });
 
   it('stores no revoked token after a killed restore is abandoned for lack of its snapshot', async () => {

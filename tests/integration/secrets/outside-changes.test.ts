@@ -221,7 +221,7 @@ describe('changes from outside', { timeout: 400_000 }, () => {
     await consul(management, 'services register -name shop -id by-hand');
     await until('all are in the catalog', 30_000, async () => (await instances('shop')).length === 3);
     save(SECOND);
-    expect(await command(0, 'apply FILE --yes')).toContain(
+    expect(await command(0, 'apply FILE --yes --overwrite')).toContain(
       'Tokens that another computer created are revoked',
     );
     expect([await instances('shop'), await isValid(token)]).toEqual([['by-hand', 'of-shop'], false]);

@@ -111,6 +111,45 @@ it('restores and reports the same data, or names the read that failed', async ()
   expect(undisturbed.stdout).toContain('Keys in Consul: 2; in the snapshot: 2.');
 });
 
+const newToken = async (fields = {}): Promise<{ AccessorID: string; SecretID: string }> =>
+  JSON.parse(await agent.http('PUT', 'acl/token', JSON.stringify(fields)));
+const accessors = async (): Promise<string[]> =>
+  JSON.parse(await agent.http('GET', 'acl/tokens')).map(
+    ({ AccessorID }: { AccessorID: string }) => AccessorID,
+  );
+async function saved(): Promise<string> {
+  const archive = join(folder, `${randomUUID()}.snap`);
+  await snapshot('save', '--out', archive);
+  return archive;
+}
+async function restore(archive: string, ...options: string[]): Promise<void> {
+  emptyStore();
+  const { code, stderr } = await snapshot('restore', archive, '--replace', 'shop', ...options);
+  expect(code, stderr).toBe(0);
+}
+
+it('brings back a deleted token only on request, or if its secret is still in use', async () => {
+  const [deleted, recreated] = [await newToken(), await newToken()];
+  const archive = await saved();
+  for (const { AccessorID } of [deleted, recreated]) await agent.http('DELETE', `acl/token/${AccessorID}`);
+  await newToken({ SecretID: recreated.SecretID });
+  await restore(archive);
+  expect(await accessors()).not.toContain(deleted.AccessorID);
+  expect(await accessors()).toContain(recreated.AccessorID);
+  await restore(archive, '--keep-deleted-tokens');
+  expect(await accessors()).toContain(deleted.AccessorID);
+});
+
+it('brings back a token that another computer’s restore has removed', async () => {
+  const earlier = await saved();
+  const { AccessorID } = await newToken();
+  const later = await saved();
+  await restore(earlier);
+  await newComputer();
+  await restore(later);
+  expect(await accessors()).toContain(AccessorID);
+});
+
 it('lists snapshots without the cluster, and names a damaged record', async () => {
   emptyStore();
   const { path, name } = JSON.parse((await snapshot('save', '--json')).stdout);

@@ -220,11 +220,27 @@ it('plans a preview once, unless it must resolve --revoke first', async () => {
   });
 });
 
+it.each([
+  [undefined, 'privileged tokens that Raftyard did not create would stay valid'],
+  ['prepared', 'privileged tokens that Raftyard did not create would stay valid'],
+  ['tokens', 'goes on'],
+])('needs --revoke with --yes only to begin: at the stage %s, %s', async (stage, outcome) => {
+  const planned = { plan: planWith(), facts: { docker01: { reachable: true, acl: { exposed: ACCESS } } } };
+  const secrets = {
+    opened: async () => ({ recordedExposure: stage && { stage, revoke: [] } }),
+    of: () => Promise.reject(new Error('goes on')),
+  };
+  const app = { cluster: async () => ({ plan: async () => planned, secrets }) };
+  await expect(rotateAll(app as unknown as App, topology, { yes: true })).rejects.toThrow(outcome);
+});
+
 it('resolves --revoke, and names what it does not know', () => {
   const named = (...names: string[]) => namedTokens(ACCESS.others, names).map(({ accessor }) => accessor);
   expect(named('privileged')).toEqual(['admin']);
   expect(named('local')).toEqual(['local']);
   expect(named('all')).toHaveLength(3);
+  expect(named('none')).toEqual([]);
+  expect(() => named('none', 'admin')).toThrow('cannot be combined');
   expect(() => named('all', 'admn')).toThrow('admn');
 });
 

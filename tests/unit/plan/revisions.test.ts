@@ -152,9 +152,14 @@ describe('a computer that has seen no revision', () => {
 
 describe('a document that matches an older revision', () => {
   const recorded = { ...third, earlier: [second, { ...first, digest: deployedDigest(base) }] };
+  const harmless = {
+    ...changing,
+    steps: changing.steps.filter(({ action }) => action.kind === 'file'),
+    issues: [],
+  };
   function named(topology: Topology, current: Revision, seen: Revision | undefined) {
     const standing = standingOf(topology, { current, seen, appliedBefore: false });
-    const issue = revisionIssue(changing, standing, current, false, olderMatch(topology, current, seen));
+    const issue = revisionIssue(harmless, standing, current, false, olderMatch(topology, current, seen));
     return issue && [issue.severity, issue.code, english(issue.message)];
   }
   const NAMED = expect.stringMatching(/^The document matches the older revision 1 by ann@one.*nodes\.node2/);
@@ -165,6 +170,61 @@ describe('a document that matches an older revision', () => {
     ['that one', first, 'blocker', 'revision-unseen'],
   ])('is named on a computer that has seen %s', (_, seen, severity, code) => {
     expect(named(base, recorded, seen)).toEqual([severity, code, NAMED]);
+  });
+
+  /** Returns the severities without and with --overwrite, for a document that the applied one has followed. */
+  function severities(
+    older: Topology,
+    applied: Topology,
+    plan: Parameters<typeof revisionIssue>[0] = harmless,
+  ) {
+    const earlier = { ...revision(older, 'ann@one'), digest: deployedDigest(older) };
+    const current = revision(applied, 'bob@two', [earlier, older]);
+    const [fresh, upToDate] = [undefined, current].map((seen) => {
+      const standing = standingOf(older, { current, seen, appliedBefore: false });
+      const match = olderMatch(older, current, seen);
+      return [false, true].map(
+        (overwrite) => revisionIssue(plan, standing, current, overwrite, match)?.severity,
+      );
+    });
+    expect(upToDate).toEqual(fresh);
+    return fresh;
+  }
+  const REFUSED = ['blocker', 'confirm'];
+
+  it.each<[string, Partial<Topology>, Partial<Topology>]>([
+    ['drops a private port', {}, { privatePorts: ['5432'] }],
+    ['narrows a private range', { privatePorts: ['6000-6050'] }, { privatePorts: ['6000-6099'] }],
+    ['drops Consul’s private ports', { privatePorts: ['5432'] }, { privatePorts: ['consul', '5432'] }],
+    ['adds a public port', { publicPorts: ['8080'] }, { publicPorts: [] }],
+    ['drops the registrar', {}, { registerContainers: { variables: false } }],
+    ['opens the API to containers', { api: 'containers' }, { api: 'loopback' }],
+  ])('needs --overwrite on any computer if it %s', (_, older, applied) => {
+    expect(severities({ ...base, ...older }, { ...base, ...applied })).toEqual(REFUSED);
+  });
+
+  it.each<[Partial<Topology>, Partial<Topology>]>([
+    [{ privatePorts: ['6000-6099'] }, { privatePorts: ['6001'] }],
+    [{ publicPorts: ['8080'] }, { publicPorts: ['8000-8099'] }],
+  ])('is only a warning if it closes ports: %j instead of %j', (older, applied) => {
+    expect(severities({ ...base, ...older }, { ...base, ...applied })).toEqual(['warning', 'warning']);
+  });
+
+  it('needs --overwrite if its plan has a confirmation, or opens the firewall', () => {
+    const removal = planApply({ ...base, hosts: grown.hosts }, deployed(grown));
+    expect(
+      severities(base, grown, {
+        ...harmless,
+        issues: removal.issues.filter(({ severity }) => severity === 'confirm'),
+      }),
+    ).toEqual(REFUSED);
+    expect(severities(grown, base, { ...planApply(grown, deployed(base)), issues: [] })).toEqual(REFUSED);
+  });
+
+  it('needs --overwrite if it admits more machines to a private port', () => {
+    const admitting = (...from: string[]): Topology => ({ ...base, privatePorts: [{ port: '5432', from }] });
+    const [older, applied] = [admitting('192.0.2.128/25'), admitting('192.0.2.200')];
+    expect(severities(older, applied, planApply(older, deployed(applied)))).toEqual(REFUSED);
   });
 
   it('is named without digests on the hosts, if this computer saw it before its pulls', () => {

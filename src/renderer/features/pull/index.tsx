@@ -104,11 +104,7 @@ function OverwriteDialog() {
       : planDestroy({ ...destroy, overwrite: true }));
   };
   return (
-    <Confirm
-      title={msg`Overwrite changes made elsewhere`}
-      label={msg`Plan to overwrite`}
-      onConfirm={planAgain}
-    >
+    <Confirm title={msg`Overwrite newer changes`} label={msg`Plan to overwrite`} onConfirm={planAgain}>
       <Reasons issues={issues} />
       <p className={styles.text}>
         {say(

@@ -46,6 +46,8 @@ export function isRiskyRollback(
   { kind, steps, issues }: Pick<Plan, 'kind' | 'steps' | 'issues'>,
   documentOpensPorts: boolean,
 ): boolean {
+  // An adoption replaces agents that no revision describes, and has no --overwrite.
+  if (steps.some(({ action }) => action.kind === 'agent-adopt')) return false;
   const hasConfirmation = issues.some(({ severity }) => severity === 'confirm');
   const opensFirewall = steps.some(({ action }) => OPENS_FIREWALL.has(action.kind));
   // A destroy does not apply the document's settings.
