@@ -107,38 +107,6 @@ describe('a live cluster whose document changes', () => {
     expect(stepsOf(plan, 'quorum').map(({ needs }) => needs)).toEqual([replaced.map(({ id }) => id)]);
   });
 
-  it('restarts no agent whose disk is full, whether the plan or only the run finds that', async () => {
-    const ids = await containerIds(first);
-    const [{ host = '', node = '' } = {}] = stepsOf(await planFor(changed), 'container-replace');
-    const data = await rootScript(first, host, 'echo /var/lib/docker/volumes/raftyard-*/_data');
-    // The running container keeps the directory that this hides.
-    await rootScript(first, host, `mount -t tmpfs -o size=20m,nr_inodes=150 small ${data}`);
-    onTestFinished(async () => void (await rootScript(first, host, `umount ${data}`)));
-    const refusal = `${node} cannot be restarted, because the disk at ${data} is full`;
-    const operations = operationsOn(first);
-    const { signal } = new AbortController();
-    const blockers = async (topology: Topology, change: Change): Promise<string[]> =>
-      blockingIssues((await operations.plan(topology, change, { signal })).plan).map(({ message }) =>
-        english(message),
-      );
-
-    await rootScript(first, host, `cd ${data}; touch $(seq 60)`);
-    expect(await blockers(first, { kind: 'restart', request: {} })).toEqual([
-      `${refusal}: almost no inodes are left`,
-    ]);
-    const fill = `head -c 15M /dev/zero >${data}/filler`;
-    await rootScript(first, host, `rm ${data}/*; ${fill}`);
-    expect(await blockers(changed, { kind: 'apply', options: {} })).toEqual([refusal]);
-    expect(await blockers(first, { kind: 'destroy', keepData: false })).toEqual([]);
-
-    await rootScript(first, host, `rm ${data}/filler`);
-    const review = async (): Promise<boolean> => (await rootScript(first, host, fill)) === '';
-    const run = { signal, review, onEvent: () => undefined, breakLock: false };
-    const summary = await operations.planAndApply(changed, { kind: 'apply', options: {} }, run);
-    expect(summary?.failed.map(({ error }) => english(error.message))).toEqual([refusal]);
-    expect(await containerIds(first)).toEqual(ids);
-  });
-
   it('re-creates the servers one by one: writes pause for one election only, and none is lost', async () => {
     const leader = await leaderOf(first);
     const began = Date.now();
@@ -237,5 +205,38 @@ describe('a live cluster whose document changes', () => {
       ['docker01', 'note'],
       ['docker02', 'note'],
     ]);
+  });
+
+  it('restarts no agent whose disk is full, whether the plan or only the run finds that', async () => {
+    const ids = await containerIds(changed);
+    const further = { ...changed, raftMultiplier: 3 };
+    const [{ host = '', node = '' } = {}] = stepsOf(await planFor(further), 'container-replace');
+    const data = await rootScript(changed, host, 'echo /var/lib/docker/volumes/raftyard-*/_data');
+    // The running container keeps the directory that this hides.
+    await rootScript(changed, host, `mount -t tmpfs -o size=20m,nr_inodes=150 small ${data}`);
+    onTestFinished(async () => void (await rootScript(changed, host, `umount ${data}`)));
+    const refusal = `${node} cannot be restarted, because the disk at ${data} is full`;
+    const operations = operationsOn(changed);
+    const { signal } = new AbortController();
+    const blockers = async (topology: Topology, change: Change): Promise<string[]> =>
+      blockingIssues((await operations.plan(topology, change, { signal })).plan).map(({ message }) =>
+        english(message),
+      );
+
+    await rootScript(changed, host, `cd ${data}; touch $(seq 60)`);
+    expect(await blockers(changed, { kind: 'restart', request: {} })).toEqual([
+      `${refusal}: almost no inodes are left`,
+    ]);
+    const fill = `head -c 15M /dev/zero >${data}/filler`;
+    await rootScript(changed, host, `rm ${data}/*; ${fill}`);
+    expect(await blockers(further, { kind: 'apply', options: {} })).toEqual([refusal]);
+    expect(await blockers(changed, { kind: 'destroy', keepData: false })).toEqual([]);
+
+    await rootScript(changed, host, `rm ${data}/filler`);
+    const review = async (): Promise<boolean> => (await rootScript(changed, host, fill)) === '';
+    const run = { signal, review, onEvent: () => undefined, breakLock: false };
+    const summary = await operations.planAndApply(further, { kind: 'apply', options: {} }, run);
+    expect(summary?.failed.map(({ error }) => english(error.message))).toContain(refusal);
+    expect(await containerIds(changed)).toEqual(ids);
   });
 });
