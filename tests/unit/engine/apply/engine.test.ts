@@ -109,6 +109,7 @@ class Hosts {
             if (this.restarted.length === 0) abort.abort();
           },
           topology: { id: 'shop' },
+          run: { kind: 'apply' },
           apply: { away: new Map(), restartQueues, applications: new ApplicationRun() },
           nodes: new Map(
             NAMES.map((name, index) => [
