@@ -123,6 +123,7 @@ const READERS: Readonly<Record<string, readonly [ask: (api: ConsulApi) => Promis
     aclPolicies: [(consul) => consul.aclPolicies(), '/v1/acl/policies', [0, 'ID']],
     aclTokens: [(consul) => consul.aclTokens(), '/v1/acl/tokens', [0, 'AccessorID']],
     aclTokenLinks: [(consul) => consul.aclTokenLinks(), '/v1/acl/tokens', [0, 'AccessorID']],
+    aclTokenOrigins: [(consul) => consul.aclTokenOrigins(), '/v1/acl/tokens', [0, 'AccessorID']],
     aclTokenSecrets: [(consul) => consul.aclTokenSecrets(), '/v1/acl/tokens', [0, 'AccessorID']],
     aclTokenIndex: [(consul) => consul.aclTokenIndex('self'), '/v1/acl/token/self', ['ModifyIndex']],
     aclSelf: [(consul) => consul.aclSelf(), '/v1/acl/token/self', ['SecretID']],

@@ -161,11 +161,12 @@ describe('a second set of servers', () => {
     expect(issuesToResolve(planApply(document, facts, { snapshot: false }))).not.toContain('blocker no-copy');
   });
 
-  it('is not copied by destroy, or without a snapshot', () => {
+  it('is copied by destroy too, but not without a snapshot', () => {
     const destroy = planDestroy(document, running, refusing);
-    expect(issuesToResolve(destroy)).toEqual(['confirm no-snapshot']);
-    for (const plan of [destroy, planApply(document, running, { ...refusing, snapshot: false })])
-      expect(stepsOfKind(plan, 'data-backup')).toEqual([]);
+    expectOrder(destroy, 'docker01/data-backup/1', 'docker01/volume-remove/1');
+    expect(issuesToResolve(destroy)).toEqual([]);
+    const declined = planApply(document, running, { ...refusing, snapshot: false });
+    expect(stepsOfKind(declined, 'data-backup')).toEqual([]);
   });
 });
 

@@ -166,7 +166,7 @@ it.each([
         return { notes: [] } as unknown as Restored;
       });
     onTestFinished(() => spy.mockRestore());
-    const planned = { datacenter: 'dc1', record: null } as PlannedRestore;
+    const planned = { datacenter: 'dc1', record: null, content: { index: 70, term: 2 } } as PlannedRestore;
     const [outcome] = await Promise.allSettled([
       restoreSnapshot(topology, planned, context, undefined, { skipWait: true, onPart: () => undefined }),
     ]);
