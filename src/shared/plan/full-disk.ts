@@ -1,6 +1,6 @@
 /** Keeps a change from restarting an agent whose disk is full: it could not start again, and its data might be damaged. */
 import { ROOM_TO_START } from '../probes/disk.js';
-import { type Message, msg, sizeText } from '../text/index.js';
+import { type Message, msg } from '../text/index.js';
 import { FREE_DOCKER_SPACE } from './checks/vitals.js';
 import { traitsOf } from './step-kinds.js';
 import type { Plan, Step } from './types.js';
@@ -34,7 +34,7 @@ export function fullDiskText(
   node: string,
   { mount, lacks, isDockers }: FullDisk,
 ): { readonly message: Message; readonly hint: Message } {
-  const needed = msg`An agent needs ${sizeText(ROOM_TO_START.kib * 1024)} and ${ROOM_TO_START.inodes} inodes to start safely.`;
+  const needed = msg`An agent needs ${ROOM_TO_START.kib / 1024} MiB and ${ROOM_TO_START.inodes} inodes to start safely.`;
   return {
     message:
       lacks === 'space'
