@@ -4,14 +4,9 @@ import PQueue from 'p-queue';
 import { primaryDatacenter, REPLICATION_TOKEN } from '../../../shared/desired/index.js';
 import { statePath } from '../../../shared/desired/paths.js';
 import { visibleIn } from '../../../shared/reading.js';
+import { reachesBackTo, wentBackSince } from '../../../shared/run/went-back.js';
 import type { ArchivedToken } from '../../../shared/snapshots/archived-credentials.js';
-import {
-  identityOf,
-  type PresentToken,
-  reachesBackTo,
-  survivors,
-  wentBackSince,
-} from '../../../shared/snapshots/deleted-tokens.js';
+import { identityOf, type PresentToken, survivors } from '../../../shared/snapshots/deleted-tokens.js';
 import type { PlannedRestore } from '../../../shared/snapshots/index.js';
 import { quorumOf } from '../../../shared/values/index.js';
 import type { ConsulApi } from '../../consul/client.js';

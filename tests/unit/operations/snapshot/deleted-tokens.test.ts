@@ -1,7 +1,8 @@
 /** A missing token counts as deleted only if the cluster's state has grown out of the snapshot's. */
 import { expect, it } from 'vitest';
 import type { NamedRun } from '../../../../src/shared/run/history.js';
-import { reachesBackTo, survivors, wentBackSince } from '../../../../src/shared/snapshots/deleted-tokens.js';
+import { reachesBackTo, wentBackSince } from '../../../../src/shared/run/went-back.js';
+import { survivors } from '../../../../src/shared/snapshots/deleted-tokens.js';
 
 const SNAPSHOT = { datacenter: 'dc1', index: 70, term: 2 };
 const [BEFORE, TAKEN, AFTER] = ['2026-03-01T10:00:00Z', '2026-03-01T11:00:00Z', '2026-03-01T12:00:00Z'];
@@ -10,6 +11,8 @@ const run = (fields: Partial<NamedRun>): NamedRun => ({
   at: AFTER,
   who: 'ann@one',
   kind: 'apply',
+  operation: 'apply',
+  titles: [],
   plan: '',
   image: '',
   what: [],
