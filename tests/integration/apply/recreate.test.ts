@@ -1,12 +1,14 @@
 /** Changing the document of a running cluster re-creates the servers one at a time, and preserves the data. */
 
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { preflight } from '../../../src/main/engine/index.js';
 import type { ProgressEvent } from '../../../src/main/engine/types.js';
 import { history } from '../../../src/main/features/history/read.js';
+import type { Change } from '../../../src/main/operations/cluster.js';
 import { holder } from '../../../src/main/store/process-identity.js';
-import { changeCount, driftOf, planApply } from '../../../src/shared/plan/index.js';
+import { blockingIssues, changeCount, driftOf, planApply } from '../../../src/shared/plan/index.js';
 import type { Plan, Step } from '../../../src/shared/plan/types.js';
+import { english } from '../../../src/shared/text/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { containerIds } from '../support/inspect.js';
 import { putKey, readKey } from '../support/keys.js';
@@ -16,6 +18,7 @@ import {
   CONSUL,
   changesLeft,
   onHost,
+  operationsOn,
   PROGRIUM,
   planFor,
   rangeDocument,
@@ -202,5 +205,38 @@ describe('a live cluster whose document changes', () => {
       ['docker01', 'note'],
       ['docker02', 'note'],
     ]);
+  });
+
+  it('restarts no agent whose disk is full, whether the plan or only the run finds that', async () => {
+    const ids = await containerIds(changed);
+    const further = { ...changed, raftMultiplier: 3 };
+    const [{ host = '', node = '' } = {}] = stepsOf(await planFor(further), 'container-replace');
+    const data = await rootScript(changed, host, 'echo /var/lib/docker/volumes/raftyard-*/_data');
+    // The running container keeps the directory that this hides.
+    await rootScript(changed, host, `mount -t tmpfs -o size=20m,nr_inodes=150 small ${data}`);
+    onTestFinished(async () => void (await rootScript(changed, host, `umount ${data}`)));
+    const refusal = `${node} cannot be restarted, because the disk at ${data} is full`;
+    const operations = operationsOn(changed);
+    const { signal } = new AbortController();
+    const blockers = async (topology: Topology, change: Change): Promise<string[]> =>
+      blockingIssues((await operations.plan(topology, change, { signal })).plan).map(({ message }) =>
+        english(message),
+      );
+
+    await rootScript(changed, host, `cd ${data}; touch $(seq 60)`);
+    expect(await blockers(changed, { kind: 'restart', request: {} })).toEqual([
+      `${refusal}: almost no inodes are left`,
+    ]);
+    const fill = `head -c 15M /dev/zero >${data}/filler`;
+    await rootScript(changed, host, `rm ${data}/*; ${fill}`);
+    expect(await blockers(further, { kind: 'apply', options: {} })).toEqual([refusal]);
+    expect(await blockers(changed, { kind: 'destroy', keepData: false })).toEqual([]);
+
+    await rootScript(changed, host, `rm ${data}/filler`);
+    const review = async (): Promise<boolean> => (await rootScript(changed, host, fill)) === '';
+    const run = { signal, review, onEvent: () => undefined, breakLock: false };
+    const summary = await operations.planAndApply(further, { kind: 'apply', options: {} }, run);
+    expect(summary?.failed.map(({ error }) => english(error.message))).toContain(refusal);
+    expect(await containerIds(changed)).toEqual(ids);
   });
 });
