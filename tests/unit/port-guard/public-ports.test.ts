@@ -6,8 +6,8 @@ import { clusterValues } from '../../../src/shared/features/pull/values.js';
 import type { LabeledPortFacts } from '../../../src/shared/plan/capability-data/port-guard.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
-import { settingText } from '../../../src/shared/plan/request/edits.js';
-import { english, msg } from '../../../src/shared/text/index.js';
+import { publicPortsText } from '../../../src/shared/plan/request/edits.js';
+import { english } from '../../../src/shared/text/index.js';
 import { readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
 import { withAdmitted, withPrivatePorts } from '../../../src/shared/topology/private-port-edits.js';
 import { withoutPublicPorts, withPublicPorts } from '../../../src/shared/topology/public-port-edits.js';
@@ -140,14 +140,13 @@ describe('a plan', () => {
   });
 
   it.each([
-    ['', '[8080]', 'Open port 8080 to the internet'],
+    ['', '[8080]', 'Keep port 8080 open to the internet'],
+    ['[]', '[8080]', 'Open port 8080 to the internet'],
     ['[7000-7099]', '[7000-7009, 80]', 'Close port 7010-7099 to the internet'],
     ['[8080]', '[9090]', 'Open port 9090 to the internet, and close 8080'],
   ])('has a title for the edit from %j to %j', (from, to, title) => {
     const before = topologyWith(from && `publicPorts: ${from}`);
-    expect(
-      english(settingText('publicPorts', msg`Public ports`, before, topologyWith(`publicPorts: ${to}`))),
-    ).toBe(title);
+    expect(english(publicPortsText(before, topologyWith(`publicPorts: ${to}`), { issues: [] }))).toBe(title);
   });
 });
 

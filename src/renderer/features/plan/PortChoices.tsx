@@ -31,7 +31,6 @@ export function PortChoices({ ports }: { readonly ports: readonly PortInUse[] })
       {ports.map(({ entry, containers }) => (
         <Radio.Group
           key={entry}
-          size="xs"
           label={say(msg`Port ${entry}: ${firstOf(containers)}`)}
           value={answers[entry] ?? null}
           onChange={(answer) => setAnswers({ ...answers, [entry]: answer })}

@@ -10,7 +10,7 @@ import { PLAN_PARTS } from '../capabilities.js';
 import { groupsOf } from '../groups.js';
 import { changesHost, traitsOf } from '../step-kinds.js';
 import type { Step } from '../types.js';
-import { servicePurposes, settingText } from './edits.js';
+import { publicPortsText, servicePurposes, settingText } from './edits.js';
 import { membershipOf } from './membership.js';
 import { closingPurpose } from './private-ports.js';
 import { aboutAgents, hostsNamed, nodesOf, ofKind } from './steps.js';
@@ -31,7 +31,12 @@ function settingPurposes({ topology, applied, plan }: Planned, edits: readonly P
   if (parts.length > 0) texts.set('secure', msg`Enable ${namesOr(parts, msg`${parts}`)}`);
   for (const { target, subject } of edits)
     if (target.type === 'setting' && applied !== undefined && !texts.has(target.key))
-      texts.set(target.key, settingText(target.key, subject, applied, topology));
+      texts.set(
+        target.key,
+        target.key === 'publicPorts'
+          ? publicPortsText(applied, topology, plan)
+          : settingText(target.key, subject, applied, topology),
+      );
   return [...texts].map(
     ([key, text]) => (key === 'privatePorts' ? closingPurpose(plan) : undefined) ?? { text },
   );

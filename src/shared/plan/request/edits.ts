@@ -5,6 +5,7 @@ import type { PendingChange } from '../../topology/pending-changes.js';
 import { openPortsOf } from '../../topology/public-ports.js';
 import type { Topology } from '../../topology/types.js';
 import { subtractPorts } from '../../values/index.js';
+import type { Plan } from '../types.js';
 import { aboutAgents } from './steps.js';
 import type { Purpose } from './types.js';
 
@@ -16,9 +17,17 @@ const SWITCHES: Partial<Record<keyof Topology, readonly [on: Message, off: Messa
   prometheus: [msg`Turn on metrics for Prometheus`, msg`Turn off metrics for Prometheus`],
 };
 
-function publicPortsText(before: Topology, after: Topology): Message {
+/** Describes an edit of `publicPorts`. Its first entries may be open already, on hosts that have closed no labeled port yet. */
+export function publicPortsText(
+  before: Topology,
+  after: Topology,
+  { issues }: Pick<Plan, 'issues'>,
+): Message {
   const [had, has] = [openPortsOf(before), openPortsOf(after)];
   const [opened, closed] = [subtractPorts(has, had), subtractPorts(had, has)];
+  const opensUsedPort = issues.some(({ code }) => code === 'labeled-ports-open');
+  if (opened.length > 0 && before.publicPorts === undefined && !opensUsedPort)
+    return msg`Keep port ${firstOf(opened)} open to the internet`;
   if (opened.length > 0 && closed.length > 0)
     return msg`Open port ${firstOf(opened)} to the internet, and close ${firstOf(closed)}`;
   if (opened.length > 0) return msg`Open port ${firstOf(opened)} to the internet`;
@@ -29,7 +38,6 @@ function publicPortsText(before: Topology, after: Topology): Message {
 
 export function settingText(key: keyof Topology, label: Message, before: Topology, after: Topology): Message {
   if (key === 'workdir') return msg`Move the working directory to ${after.workdir}`;
-  if (key === 'publicPorts') return publicPortsText(before, after);
   const switched = Boolean(before[key]) === Boolean(after[key]) ? undefined : SWITCHES[key];
   return switched?.[after[key] ? 0 : 1] ?? msg`Change the setting “${label}”`;
 }
