@@ -172,15 +172,48 @@ describe.each(POSIX_SHELLS)('under %s, the labeled ports', (shell) => {
     expect(closed()).toBe('5432/tcp');
   });
 
+  it('yield to a program whose socket looks like the proxy’s', async () => {
+    const ss = `case $1 in *p) cat /run/sockets ;; *) sed 's/users.*//' /run/sockets ;; esac`;
+    const { host, run, closed, watch } = hostWith(shell, '2222/tcp', { ss });
+    host.write('/run/sockets', socket('tcp', '*:2222', 'docker-proxy'));
+    await run();
+    await watch(
+      `4) sleep 1; echo '${socket('tcp', '*:2222', 'sshd')}' >/run/sockets; send 'ports 2222/tcp end'; sleep 1 ;;
+       8) await '! grep -q "dport . 2222" /run/nft'; exit 1 ;;`,
+    );
+    expect(closed()).toBe('');
+  });
+
+  it('do not disturb the watch over the private ports', async () => {
+    const ofBoth = (file: string) =>
+      `case $4:$5 in -S:) cat ${file}.* ;; -C:*) exit 1 ;; -I:*) shift 4; echo "-A $*" >>${file}.jump ;; *) exit 1 ;; esac`;
+    const restore = (file: string) =>
+      `rules=$(grep ^-A); case $rules in *_labeled_*) kind=labeled ;; *) kind=private ;; esac; echo "$rules" >${file}.$kind`;
+    const { host, run, watch } = hostWith(shell, '5432/tcp', {
+      nft: null,
+      iptables: ofBoth('/run/v4'),
+      ip6tables: ofBoth('/run/v6'),
+      'iptables-restore': restore('/run/v4'),
+      'ip6tables-restore': restore('/run/v6'),
+    });
+    const rules = { consul: ['8300'], ports: [], admitted: ['192.0.2.1'], bridges: [] };
+    host.write(
+      LAYOUT.script,
+      guardFiles(LAYOUT, { bridge: 'docker0', api: false, private: rules, labeled: RULES })[0].content,
+    );
+    await run();
+    expect((await watch('3) exit 1 ;;')).stdout).toBe('');
+  });
+
   it('cost one look at the sockets a minute while their containers run', async () => {
     const { host, run, watch } = hostWith(shell, '5432/tcp');
     host.write('/run/sockets', socket('tcp', '*:5432', 'docker-proxy'));
     await run();
     const { calls } = await watch(`46) send 'ports  end'; await 'grep -q "ports  end" ${STORED}'; exit 1 ;;`);
     const count = (options: string): number =>
-      calls.filter((call) => call.startsWith(`ss ${options}`)).length;
+      calls.filter((call) => call.startsWith(`ss ${options} `)).length;
     // The first two rounds, and then every fifteenth.
-    expect([count('-lntue'), count('-lntup')]).toEqual([4, 1]);
+    expect([count('-lntu'), count('-lntup')]).toEqual([4, 1]);
   });
 });
 

@@ -7,8 +7,8 @@
 : "${labeled:?}" "${kept_ports?}" "${registrar_pipe:?}" "${state_file:?}"
 
 ## The sockets are read about once a minute. While a program could take a port that has just become free, they are read in every round, for
-## about ten minutes.
-SOCKET_ROUNDS=15 VACANT_ROUNDS=150
+## about ten minutes. A program's socket may look like that of the proxy before it, so the owners are also read every ten minutes.
+SOCKET_ROUNDS=15 VACANT_ROUNDS=150 OWNER_ROUNDS=150
 
 open_pipes() {
   has_labeled_ports || return 0
@@ -16,7 +16,7 @@ open_pipes() {
   mkfifo -m 600 "$state_file.pipe" || fail "Cannot create $state_file.pipe."
   exec 3<>"$state_file.pipe"
   rm -f "$state_file.pipe"
-  relay=
+  relay_pid=
   ## The guard precedes the registrar. It creates the folder only now, so that it does not bring back one that a plan removes.
   [ -n "$kept_ports" ] || (umask 077 && mkdir -p "${registrar_pipe%/*}")
   keep_relay
@@ -26,15 +26,15 @@ open_pipes() {
 keep_relay() {
   [ -z "$kept_ports" ] && [ -d "${registrar_pipe%/*}" ] || return 0
   # shellcheck disable=SC3013
-  if [ -n "$relay" ] && [ "$registrar_pipe" -ef /dev/fd/4 ] && kill -0 "$relay" 2>/dev/null; then return 0; fi
-  [ -z "$relay" ] || kill "$relay" 2>/dev/null
-  relay=
+  if [ -n "$relay_pid" ] && [ "$registrar_pipe" -ef /dev/fd/4 ] && kill -0 "$relay_pid" 2>/dev/null; then return 0; fi
+  [ -z "$relay_pid" ] || kill "$relay_pid" 2>/dev/null
+  relay_pid=
   rm -f "$registrar_pipe.new"
   mkfifo -m 600 "$registrar_pipe.new" && mv -f "$registrar_pipe.new" "$registrar_pipe"
   [ -p "$registrar_pipe" ] && ! [ -L "$registrar_pipe" ] || return 0
   exec 4<>"$registrar_pipe"
   cat <&4 >&3 &
-  relay=$!
+  relay_pid=$!
 }
 
 ## announce_round PROCESS: wakes the process that follows the registrar. If that has ended, systemd starts the service again.
@@ -52,32 +52,36 @@ has_vacant_port() {
   return 1
 }
 
-## Finding the owners of sockets reads all processes, so that is done only if the sockets have changed.
+## Finding the owners of sockets reads all processes, so that is done only if the sockets have changed, or it is due.
 read_sockets() {
   last_sockets=$sockets sockets='' unread_rounds=0
-  if [ -n "$wanted" ] && ! sockets=$(wanted_sockets -lntue 2>/dev/null); then
+  if [ -n "$wanted" ] && ! sockets=$(wanted_sockets -lntu 2>/dev/null); then
     taken=$wanted
     return
   fi
-  [ "$sockets" != "$last_sockets" ] || return 0
+  if [ "$sockets" = "$last_sockets" ]; then
+    [ "$owners_due" -gt 0 ] || { find_taken && owners_due=$OWNER_ROUNDS; }
+    return 0
+  fi
   find_taken
   if has_vacant_port; then eager_rounds=$VACANT_ROUNDS; elif [ "$eager_rounds" -gt 2 ]; then eager_rounds=0; fi
 }
 
-## The second copy comes first, because its process is already running.
+replace_state() { save_state && write_labeled_rules >&2 && store_ports; }
+
+## Docker opens a port some 25 ms after it has created the container. The second copy comes first, because its process is already running.
 change_rules() {
-  save_state
   printf 'flush chain inet %s %s; ' "${labeled}_held" input "${labeled}_held" forward
   port_nft_rules "add rule inet ${labeled}_held %s; "
   echo
-  write_labeled_rules >&2 && store_ports
+  with_state replace_state
 }
 
 ## A process that held the copy may have ended in the middle of a change, so the first round sets the rules in any case.
 begin_following() {
   has_labeled_ports || return 0
   recall_state
-  sockets=unread applied='' unread_rounds=0 eager_rounds=2
+  sockets=unread applied='' unread_rounds=0 eager_rounds=2 owners_due=$OWNER_ROUNDS
 }
 
 ## next_round SECONDS: waits for the next round or the registrar's next line. Prints the commands that update the second copy.
@@ -88,19 +92,20 @@ next_round() {
   fi
   read -r message <&3 || return 1
   if [ -z "$message" ]; then
-    unread_rounds=$((unread_rounds + 1))
+    unread_rounds=$((unread_rounds + 1)) owners_due=$((owners_due - 1))
     [ "$eager_rounds" -gt 0 ] || [ $unread_rounds -ge $SOCKET_ROUNDS ] || return 0
     [ "$eager_rounds" = 0 ] || eager_rounds=$((eager_rounds - 1))
   elif parse_ports "$message"; then
     wanted=${parsed?}
     ## The registrar also writes when a container stops, whose proxy may outlive it for a moment.
     [ "$eager_rounds" -gt 2 ] || eager_rounds=2
+    owners_due=2
   else
     warn 'The registrar has sent something other than ports.'
     return 0
   fi
   read_sockets
-  [ "$applied" = "$wanted, $taken" ] || { with_state change_rules && applied="$wanted, $taken"; }
+  [ "$applied" = "$wanted, $taken" ] || { change_rules && applied="$wanted, $taken"; }
   return 0
 }
 
