@@ -10,12 +10,20 @@ import {
   privateTableOf,
   removalCommands,
 } from '../../../src/shared/capabilities/port-guard/desired/guard.js';
+import { registrarName } from '../../../src/shared/capabilities/registrar/desired/paths.js';
 import { WRITE_TOKEN } from '../../../src/shared/desired/index.js';
 import { english, renderMessages } from '../../../src/shared/text/index.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../support/temporary.js';
 import { guardTraces, inContainer, onNewNetwork } from '../support/container-api.js';
+import {
+  connectToInternet,
+  countDuring,
+  disconnectFromInternet,
+  moveToInternet,
+  overInternet,
+} from '../support/internet.js';
 import { install } from '../support/packages.js';
 import {
   applyTo,
@@ -269,7 +277,7 @@ const leased = (host: string, offset: number): string =>
 beforeEach(afterEarlierTests);
 beforeAll(async () => {
   const settings =
-    'secure: { gossip: true, tls: true, acl: true }\nregisterContainers: true\ndns: { containers: true, resolver: true }\n';
+    'secure: { gossip: true, tls: true, acl: true }\nregisterContainers: true\npublicPorts: []\ndns: { containers: true, resolver: true }\n';
   const read = readTopology(rangeText({ defaults: 2, api: 'containers' }) + settings).topology;
   if (read === undefined) throw new Error('the range has no valid document');
   topology = { ...read, ...SHORT_TIMERS, ...STEADY_LEADER };
@@ -324,6 +332,29 @@ describe('private ports', () => {
     // Docker 28 closes the route by itself.
     const open = PRIVATE.slice(0, -1);
     expect(await stranger.reaches([...open, tcp('172.17.0.1', 8500)])).toEqual(open.toSorted());
+  });
+
+  it('are not needed to keep the internet from a labeled port, also in a release without the registrar', async () => {
+    await Promise.all([connectToInternet(HOME), moveToInternet(stranger)]);
+    try {
+      const [closed, open] = [overInternet(HOME, WEB_PORT), overInternet(HOME, ECHO_PORT)];
+      const registrar = registrarName(topology.id);
+      const run = (script: string) => stranger.run(script);
+      const counts = await countDuring(
+        { stranger: { run, targets: closed, isEager: true }, visitor: { run, targets: open } },
+        () =>
+          onRented(
+            HOME,
+            `docker stop ${registrar}; docker rm -f web; ${serve('web', `-p ${WEB_PORT}:80`)}; docker start ${registrar}; sleep 2`,
+          ),
+      );
+      expect(counts).toMatchObject({ stranger: { reached: 0 }, visitor: { missed: 0 } });
+      expect(Math.min(counts.stranger.missed, counts.visitor.reached)).toBeGreaterThan(3);
+      const asNeighbor = [tcp(publicAddress(HOME), WEB_PORT), tcp(ipv6Address(HOME), WEB_PORT)];
+      expect(await stranger.reaches([...closed, ...asNeighbor])).toEqual(asNeighbor.toSorted());
+    } finally {
+      await disconnectFromInternet(HOME);
+    }
   });
 
   more.it('stay as they were for Consul if a gateway changes the address of a member', async () => {
