@@ -26,7 +26,7 @@ ${Object.values(LABELED_LISTS)
   .map((name) => `    ${name}=$(value_of ${name}); lines ${name} "$${name}"`)
   .join('\n')}
     lines guards_api "$(value_of guards_api)"
-    if labeled_is_set; then echo labeled=set; fi
+    if [ "$(cksum <"$script")" = "$(cat "$state_file.script" 2>/dev/null)" ] && labeled_is_set; then echo labeled=set; fi
     if stored_ports; then lines named_ports "$parsed"; fi
   else
     lines foreign_labeled "$(value_of labeled) $(value_of ${LABELED_LISTS.kept})"

@@ -26,7 +26,7 @@ export interface ContainerApiFacts {
 export interface LabeledPortFacts {
   /** What the host's script has; absent if it closes no labeled ports. */
   readonly installed?: LabeledRules & { readonly api: boolean };
-  /** The rules of that script are in force. */
+  /** The rules of that script are in force, and the service has started with it. */
   readonly isSet: boolean;
   /** The ports that the registrar last named to the guard, such as `5432/tcp`. */
   readonly named?: readonly string[];

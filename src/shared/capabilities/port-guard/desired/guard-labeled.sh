@@ -158,7 +158,7 @@ restore_labeled_rules() { recall_state && save_state && write_labeled_rules && s
 labeled_set() { labeled_is_set || with_state restore_labeled_rules; }
 
 labeled_remove() {
-  labeled_nft_remove && each_family labeled_iptables_remove && rm -f "$ports_file" "$state_file" || return 1
+  labeled_nft_remove && each_family labeled_iptables_remove && rm -f "$ports_file" "$state_file" "$state_file.script" || return 1
   [ -p "$registrar_pipe" ] || return 0
   rm -f "$registrar_pipe"
   ## The two folders are empty if no registrar has run.

@@ -16,6 +16,8 @@ open_pipes() {
   mkfifo -m 600 "$state_file.pipe" || fail "Cannot create $state_file.pipe."
   exec 3<>"$state_file.pipe"
   rm -f "$state_file.pipe"
+  ## This tells a plan which script is running. An interrupted apply may have set the rules, and left the earlier service.
+  cksum <"$0" >"$state_file.script"
   relay_pid=
   ## The guard precedes the registrar. It creates the folder only now, so that it does not bring back one that a plan removes.
   [ -n "$kept_ports" ] || (umask 077 && mkdir -p "${registrar_pipe%/*}")
