@@ -70,7 +70,11 @@ function actionsFor(port: HostPort, listed: readonly string[]): ReachAction[] {
 }
 
 /** Returns the edit of `publicPorts` that changes a port. An entry has no effect on a port without a label, or on a private one. */
-function publicActionsFor(port: HostPort, listed: readonly string[], listedPublic: readonly string[]): ReachAction[] {
+function publicActionsFor(
+  port: HostPort,
+  listed: readonly string[],
+  listedPublic: readonly string[],
+): ReachAction[] {
   const entry = String(port.port);
   if (port.labeled !== true || overlapsPorts(entry, [...listed, ...WEB_PORTS])) return [];
   if (overlapsPorts(entry, listedPublic)) return ['close-again'];
@@ -81,10 +85,17 @@ function publicActionsFor(port: HostPort, listed: readonly string[], listedPubli
  * @param listed the ports and ranges of the document's `privatePorts`
  * @param listedPublic those of its `publicPorts`
  */
-export function reachChoices(ports: readonly HostPort[], listed: readonly string[], listedPublic: readonly string[] = []): ReachChoice[] {
+export function reachChoices(
+  ports: readonly HostPort[],
+  listed: readonly string[],
+  listedPublic: readonly string[] = [],
+): ReachChoice[] {
   const known = ports.filter(({ port }) => port > 0);
   const singles = [...groupBy(known, ({ port }) => port)].map(([port, onHosts]) => {
-    const offered = onHosts.flatMap((onHost) => [...publicActionsFor(onHost, listed, listedPublic), ...actionsFor(onHost, listed)]);
+    const offered = onHosts.flatMap((onHost) => [
+      ...publicActionsFor(onHost, listed, listedPublic),
+      ...actionsFor(onHost, listed),
+    ]);
     const actions = ACTIONS.filter((action) => offered.includes(action));
     return { port, ...widestReach(onHosts), actions };
   });

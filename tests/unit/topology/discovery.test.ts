@@ -43,7 +43,8 @@ describe('turning service discovery on', () => {
   });
 
   it('suggests the example only where it would be registered and resolved', () => {
-    const commands = (text: string) => firstService(topologyOf(text)).length;
+    const commands = (text: string) =>
+      firstService(topologyOf(text)).filter(({ command }) => command !== undefined).length;
     expect(commands(withDiscovery(plain))).toBe(2);
     expect(commands(`${plain}registerContainers: true\n`)).toBe(0);
     expect(commands(withDiscovery(`${plain}registerContainers: { services: [web] }\n`))).toBe(0);

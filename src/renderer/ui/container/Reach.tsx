@@ -8,10 +8,22 @@ import {
   reachWord,
   widestReach,
 } from '../../../shared/probes/reach-summary.js';
-import { CLOSED_BY_LABEL, containerReachNotes, hostReachNotes, reachText } from '../../../shared/probes/reach-text.js';
+import {
+  CLOSED_BY_LABEL,
+  containerReachNotes,
+  hostReachNotes,
+  reachText,
+} from '../../../shared/probes/reach-text.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { portOfEntry } from '../../../shared/topology/private-ports.js';
-import { askForAddress, closeAgain, KEEP_PRIVATE, keepPrivate, makePublic, openAgain } from '../../commands/private-ports.js';
+import {
+  askForAddress,
+  closeAgain,
+  KEEP_PRIVATE,
+  keepPrivate,
+  makePublic,
+  openAgain,
+} from '../../commands/private-ports.js';
 import { useSay } from '../../i18n/index.js';
 import { useCan } from '../../stores/connection.js';
 import { useDocument, validTopology } from '../../stores/document.js';
@@ -92,7 +104,11 @@ function Choices({ ports, onClose }: Pick<ReachMenuProps, 'ports'> & { onClose()
   const applyWaits = useApplyWaits();
   const { privatePorts = [], publicPorts } = useDocument(validTopology) ?? {};
   const isClosedByLabel = ports.some(({ closedToInternet }) => closedToInternet);
-  const notes = [...(isClosedByLabel ? [CLOSED_BY_LABEL] : []), ...containerReachNotes(ports), ...hostReachNotes(ports)];
+  const notes = [
+    ...(isClosedByLabel ? [CLOSED_BY_LABEL] : []),
+    ...containerReachNotes(ports),
+    ...hostReachNotes(ports),
+  ];
   return (
     <Menu
       opened
@@ -109,25 +125,27 @@ function Choices({ ports, onClose }: Pick<ReachMenuProps, 'ports'> & { onClose()
       </Menu.Target>
       {/* The keys of the menu must not also move through the table around it. */}
       <Menu.Dropdown className={styles.reachChoices} onKeyDown={(event) => event.stopPropagation()}>
-        {reachChoices(ports, privatePorts.map(portOfEntry), publicPorts).map(({ entry, reach, admitted, actions }) => {
-          const heading = say(msg`Port ${entry}: ${reachText(reach, admitted)}`);
-          return (
-            // biome-ignore lint/a11y/useSemanticElements: a menu may contain groups, but no fieldset
-            <div key={entry} role="group" aria-label={heading} data-testid={`port-${entry}`}>
-              <Menu.Label>{heading}</Menu.Label>
-              {actions.map((action) => (
-                <Menu.Item
-                  key={action}
-                  disabled={applyWaits}
-                  onClick={() => ACTIONS[action].run(entry)}
-                  data-testid={action}
-                >
-                  {say(ACTIONS[action].label)}
-                </Menu.Item>
-              ))}
-            </div>
-          );
-        })}
+        {reachChoices(ports, privatePorts.map(portOfEntry), publicPorts).map(
+          ({ entry, reach, admitted, actions }) => {
+            const heading = say(msg`Port ${entry}: ${reachText(reach, admitted)}`);
+            return (
+              // biome-ignore lint/a11y/useSemanticElements: a menu may contain groups, but no fieldset
+              <div key={entry} role="group" aria-label={heading} data-testid={`port-${entry}`}>
+                <Menu.Label>{heading}</Menu.Label>
+                {actions.map((action) => (
+                  <Menu.Item
+                    key={action}
+                    disabled={applyWaits}
+                    onClick={() => ACTIONS[action].run(entry)}
+                    data-testid={action}
+                  >
+                    {say(ACTIONS[action].label)}
+                  </Menu.Item>
+                ))}
+              </div>
+            );
+          },
+        )}
         {notes.map((note) => (
           <Menu.Label key={say(note)}>{say(note)}</Menu.Label>
         ))}

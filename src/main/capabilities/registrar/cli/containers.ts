@@ -38,7 +38,8 @@ function rowsOf(container: ListedContainer, { say }: Style): (readonly string[])
   const outcomes = [
     ...services.map((service) => {
       const workload = workloads.find(({ instance }) => instance === service.id) ?? worstOf(workloads);
-      const reach = service.reach === undefined ? '' : `; ${say(reachText(levelOf(service), service.admitted))}`;
+      const reach =
+        service.reach === undefined ? '' : `; ${say(reachText(levelOf(service), service.admitted))}`;
       return `${service.name} → ${endpoint(service.address, service.port)}: ${say(stateText(workload)).toLowerCase()}${reach}`;
     }),
     ...portLines(container).map((one) => say(msg`port ${one.name}: ${reachText(one.reach, one.admitted)}`)),

@@ -24,5 +24,9 @@ export function firstServiceLines(topology: Topology, plan: Plan, facts: Facts, 
   const steps = setsUpDiscovery(topology, plan)
     ? firstService(topology, optInHostsOf(plan), freeExamplePort(facts))
     : [];
-  return steps.flatMap(({ title, command }) => ['', style.say(title), ...(command === undefined ? [] : [`  ${command}`])]);
+  return steps.flatMap(({ title, command }) => [
+    '',
+    style.say(title),
+    ...(command === undefined ? [] : [`  ${command}`]),
+  ]);
 }

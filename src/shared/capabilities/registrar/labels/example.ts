@@ -22,7 +22,11 @@ export interface ContainerExample {
  *   of a real service.
  * @param resolver the address that the requesting container has to name
  */
-export function containerExample(name = EXAMPLE_NAME, resolver?: string, port = EXAMPLE_PORT): ContainerExample {
+export function containerExample(
+  name = EXAMPLE_NAME,
+  resolver?: string,
+  port = EXAMPLE_PORT,
+): ContainerExample {
   const labels = [`SERVICE_NAME=${name}`, 'SERVICE_CHECK_HTTP=/'];
   const url = `http://${name}.service.consul:${port}`;
   return {

@@ -28,7 +28,12 @@ export const EXPOSURES: Readonly<Record<Level, Exposure>> = {
   unknown: 'unknown',
 };
 
-const EXPOSURE_WORDS = { private: msg`private`, internal: msg`internal`, open: msg`open{#port}`, unknown: msg`unknown` };
+const EXPOSURE_WORDS = {
+  private: msg`private`,
+  internal: msg`internal`,
+  open: msg`open{#port}`,
+  unknown: msg`unknown`,
+};
 
 /** Returns a reach in one word. The number counts the outside addresses and networks that are admitted: `private +1`. */
 export function exposureText({ reach, admitted }: RowReach, say: Say): string {
