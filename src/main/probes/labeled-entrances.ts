@@ -1,10 +1,7 @@
 /** Marks the published ports that a label should close, and those that the host's rules do close. */
 
 import type Docker from 'dockerode';
-import { hostPortText, labeledPorts } from '../../shared/capabilities/registrar/labels/labeled-ports.js';
-import type { InspectedContainer } from '../../shared/capabilities/registrar/labels/types.js';
 import type { Entrance } from '../../shared/probes/reach.js';
-import type { Topology } from '../../shared/topology/types.js';
 import { defined } from '../../shared/values/defined.js';
 import { isLoopback } from '../../shared/values/index.js';
 import type { Sections } from '../host/script-sections.js';
@@ -19,24 +16,21 @@ const CLOSING_MS = 30_000;
 
 type Labeled = NonNullable<Entrance['labeled']>;
 
-/** Returns the ports of the running labeled containers, such as `5432/tcp`. */
-function labeledAmong(
-  containers: readonly Docker.ContainerInspectInfo[],
-  { registerContainers }: Pick<Topology, 'registerContainers'>,
-  now: number,
-): Map<string, Labeled> {
-  if (registerContainers === undefined) return new Map();
-  const options = registerContainers.variables === false ? ({ labelsOnly: true } as const) : {};
-  // The engine's JSON has no undefined values, which dockerode's types allow.
-  const all = containers as readonly InspectedContainer[];
+type Container = Docker.ContainerInspectInfo;
+
+/** Returns the host's ports at which a container's labels ask for a service, such as `5432/tcp`. */
+export type LabeledPortsOf = (container: Container, all: readonly Container[]) => readonly string[];
+
+const textOf = ({ port, protocol }: Pick<HostPort, 'port' | 'protocol'>): string => `${port}/${protocol}`;
+
+/** Returns the labeled ports of the running containers. */
+function labeledAmong(all: readonly Container[], portsOf: LabeledPortsOf, now: number): Map<string, Labeled> {
   return new Map(
     all
-      .filter(({ State }) => State?.Running === true)
+      .filter(({ State }) => State.Running)
       .flatMap((container) => {
-        const isNew = Math.abs(now - Date.parse(container.State?.StartedAt ?? '')) < CLOSING_MS;
-        return labeledPorts(container, all, options).map(
-          (port) => [hostPortText(port), isNew ? 'starting' : 'running'] as const,
-        );
+        const isNew = Math.abs(now - Date.parse(container.State.StartedAt)) < CLOSING_MS;
+        return portsOf(container, all).map((port) => [port, isNew ? 'starting' : 'running'] as const);
       }),
   );
 }
@@ -46,14 +40,14 @@ function labeledAmong(
  * @param all the output of {@link HOST_TIME_SCRIPT} and of the script of private ports
  */
 export function labelMarker(
-  containers: readonly Docker.ContainerInspectInfo[],
-  topology: Pick<Topology, 'registerContainers'>,
+  containers: readonly Container[],
   all: Sections,
+  portsOf: LabeledPortsOf = () => [],
 ): (port: HostPort) => HostPort {
-  const labeled = labeledAmong(containers, topology, Number(all.get('now')?.[0]) * 1000);
-  const closed = new Set((parseLabeledPorts(all) ?? []).flatMap((rules) => rules.closed.map(hostPortText)));
+  const labeled = labeledAmong(containers, portsOf, Number(all.get('now')?.[0]) * 1000);
+  const closed = new Set((parseLabeledPorts(all) ?? []).flatMap((rules) => rules.closed.map(textOf)));
   return (port) => {
-    const text = `${port.port}/${port.protocol}`;
+    const text = textOf(port);
     const marks = defined({ labeled: labeled.get(text), isClosed: closed.has(text) || undefined });
     return {
       ...port,

@@ -8,7 +8,6 @@ import { type Entrance, type HostExposure, NO_MEMBERS, reachOf } from '../../sha
 import { visibleIn } from '../../shared/reading.js';
 import { SEARCH_PATH } from '../../shared/shell/quote.js';
 import { msg } from '../../shared/text/index.js';
-import type { Topology } from '../../shared/topology/types.js';
 import { isGuestInterface, isIpAddress, isLoopback, sameAddress } from '../../shared/values/index.js';
 import { LINES_FUNCTION, sections } from '../host/script-sections.js';
 import type { HostConnection } from '../host/types.js';
@@ -20,7 +19,7 @@ import {
   listeningPortsOf,
   publishedPortsOf,
 } from './entrances.js';
-import { HOST_TIME_SCRIPT, labelMarker } from './labeled-entrances.js';
+import { HOST_TIME_SCRIPT, type LabeledPortsOf, labelMarker } from './labeled-entrances.js';
 import { MASQUERADE_SCRIPT, parseMasquerade } from './masquerade.js';
 import { ADDRESSES_SCRIPT, LISTENERS_SCRIPT, parseAddresses, parseListeners } from './network.js';
 import { namedBridges, readFiltering } from './own-host.js';
@@ -50,7 +49,8 @@ const publishesOnLoopback = (container: Docker.ContainerInspectInfo): boolean =>
   publishedPortsOf(container).some(({ entrances }) => entrances.some(({ address }) => isLoopback(address)));
 
 export interface ExposureRequest {
-  readonly topology: Pick<Topology, 'registerContainers'>;
+  /** Absent without a registrar. */
+  readonly labeledPortsOf?: LabeledPortsOf | undefined;
   /** Those of the applications. Raftyard's own are left out. */
   readonly containers: readonly Docker.ContainerInspectInfo[];
   /** Raftyard's own. Only their published ports are read. */
@@ -74,7 +74,7 @@ export interface Exposure {
 export async function readExposure(
   connection: HostConnection,
   run: RunScript,
-  { topology, containers, own = [], services, asMember = false }: ExposureRequest,
+  { labeledPortsOf, containers, own = [], services, asMember = false }: ExposureRequest,
 ): Promise<Exposure> {
   const docker = await connection.docker();
   const onHost = containers.filter(isOnHostNetwork);
@@ -95,7 +95,7 @@ export async function readExposure(
     [connection.host.advertise, ...addresses].some((hostAddress) => sameAddress(hostAddress, address));
   const publishers = [...containers, ...own];
   const shielded = await readShielded(connection, run, publishers.filter(publishesOnLoopback), networks);
-  const withLabels = labelMarker(containers, topology, all);
+  const withLabels = labelMarker(containers, all, labeledPortsOf);
   const published = new Map(
     publishers.map((container) => [
       container.Id,

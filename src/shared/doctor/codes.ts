@@ -1,5 +1,5 @@
 /** The catalog of codes, the most fundamental first. Programs and documents rely on the codes, so none is ever renamed. */
-import { msg } from '../text/index.js';
+import { msg, suggest } from '../text/index.js';
 import { JOIN_CODES, RAFT_CODES, START_CODES } from './codes/agents.js';
 import { type CodeEntry, entry } from './codes/entry.js';
 import { HISTORY_NOTES } from './codes/history.js';
@@ -37,7 +37,7 @@ export const FAULT_CODES = {
   ...PATH_FAULTS,
   'port-not-closed': entry(
     msg`A labeled container’s port is open to the internet`,
-    msg`Apply the document. If the port should be public, add it to publicPorts.`,
+    msg`Apply the document${suggest('apply')}. If the port should be public, add it to publicPorts.`,
   ),
   'snapshots-stopped': entry(
     msg`No daily snapshot has been saved for a week`,

@@ -1,6 +1,7 @@
 /** What `containers`, `status` and `lookup` say about the ports of labeled containers. */
 import type Docker from 'dockerode';
 import { describe, expect, it } from 'vitest';
+import { labeledPortsIn } from '../../../src/main/capabilities/registrar/labeled-ports.js';
 import { openIn } from '../../../src/main/engine/observe/public-services.js';
 import { sections } from '../../../src/main/host/script-sections.js';
 import { entrancesAt, publishedPortsOf } from '../../../src/main/probes/entrances.js';
@@ -41,7 +42,7 @@ describe('status', () => {
     topology = WITH_REGISTRAR,
   ) {
     const ports = publishedPortsOf(container).map(
-      labelMarker([container], topology, sections(`now=${NOW}\n`)),
+      labelMarker([container], sections(`now=${NOW}\n`), labeledPortsIn(topology)),
     );
     const exposure = {
       host: PUBLIC_HOST,
@@ -124,7 +125,7 @@ it.each<[string, string[], string, number, boolean]>([
     { port: 53, protocol: 'udp' },
   ];
   const admitted = ['203.0.113.2', '10.0.0.0/8', '172.16.0.0/12'];
-  const home = { name: 'home', labeledPorts: [{ closed, admitted }] } as HostSetup;
-  const caller = { name: 'caller', addresses } as HostSetup;
+  const home = { name: 'home', labeledPorts: [{ closed, admitted }] } as unknown as HostSetup;
+  const caller = { name: 'caller', addresses } as unknown as HostSetup;
   expect(closedByLabel({ host: caller }, home, { address, port }) !== undefined).toBe(isRefused);
 });

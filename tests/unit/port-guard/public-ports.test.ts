@@ -133,7 +133,7 @@ describe('a plan', () => {
     const docker03 = {
       host: 'docker03',
       reachable: false,
-      error: { code: 'host-unreachable', message: 'down' },
+      error: { code: 'host-unreachable', message: 'down', retryable: true },
     };
     const [blocker] = issuesOf('', { ...factsWith(BUSY), docker03 } as Facts);
     expect(blocker?.message).toContain('The containers of docker03 could not be read');

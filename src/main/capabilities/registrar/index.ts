@@ -8,6 +8,7 @@ import {
 import type { MainPart } from '../contract.js';
 import { containersPulse, failedContainers } from './failed-containers.js';
 import { registrarProblems } from './health.js';
+import { labeledPortsIn } from './labeled-ports.js';
 import { missingContainers } from './lookup.js';
 import { REDEPLOY_SCRIPT, registrarFacts } from './preflight.js';
 import { removeRegistrar, runRegistrar } from './steps.js';
@@ -36,6 +37,7 @@ export const registrarMain = {
     isEnabled: ({ registerContainers }) => registerContainers !== undefined,
     problems: registrarProblems,
     failedContainers,
+    labeledPorts: labeledPortsIn,
     pulse: containersPulse,
   },
   afterLookup: missingContainers,

@@ -17,6 +17,7 @@ import { type HostContext, withHost } from '../../host/with-host.js';
 import { isOnHostNetwork, publishedPortsOf } from '../../probes/entrances.js';
 import { type Exposure, readExposure } from '../../probes/reach.js';
 import { scriptRunner } from '../../probes/unprompted.js';
+import { labeledPortsIn } from './labeled-ports.js';
 import { RecentMembers } from './recent-members.js';
 
 export const HOSTS_AT_ONCE = 32;
@@ -40,7 +41,7 @@ export async function exposureOf(
 ): Promise<Exposure | undefined> {
   const own = new Set(containers.flatMap((one) => (one.own ? one.id : [])));
   const read = readExposure(connection, scriptRunner(connection), {
-    topology,
+    labeledPortsOf: labeledPortsIn(topology),
     containers: inspected.filter(({ Id }) => !own.has(Id)),
     own: inspected.filter(({ Id }) => own.has(Id)),
     services: containers.flatMap(({ services }) => services),

@@ -1,6 +1,7 @@
 /** Reads which of a node's services and containers are open on a public address of its host. */
 
 import type Docker from 'dockerode';
+import { hooks } from '../../../shared/capabilities/contract/index.js';
 import { cleanField } from '../../../shared/clean.js';
 import { OWN_LABELS } from '../../../shared/desired/own-containers.js';
 import type { HostSurvey, PublicService } from '../../../shared/live/survey.js';
@@ -18,6 +19,7 @@ import { eachContainer } from '../../probes/container/each-container.js';
 import { type Exposure, readExposure } from '../../probes/reach.js';
 import { scriptRunner } from '../../probes/unprompted.js';
 import type { NodeLocation } from '../agents/servers.js';
+import { MAIN_PARTS } from '../capabilities.js';
 import { fromLed } from './datacenter.js';
 import type { Round } from './round.js';
 
@@ -135,10 +137,13 @@ export async function readPublicServices(
   const services = listed.value.filter(({ port }) => port > 0);
   const { containers } = inspected.value;
   if (services.length + containers.length === 0) return complete([]);
+  const [labeledPortsOf] = hooks(MAIN_PARTS, 'health').flatMap(
+    ({ labeledPorts }) => labeledPorts?.(topology) ?? [],
+  );
   const read = await observer.on(host, signal, (connection) =>
     readExposure(connection, scriptRunner(connection, readsAsRoot), {
       ...inspected.value,
-      topology,
+      labeledPortsOf,
       services,
     }),
   );
