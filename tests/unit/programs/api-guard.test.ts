@@ -8,7 +8,7 @@ const LAYOUT = guardLayout('0a1b2c3d-0000-4000-8000-000000000000', '/opt/consul'
 
 /** Keeps the table in a file. It cannot hold a table. */
 const NFT = `case $* in
-  *raftyard_private*) exit 1 ;;
+  *raftyard_private* | *raftyard_labeled*) exit 1 ;;
   *list*) cat /run/nft ;;
   '-f -') cat >/run/nft ;;
   delete*) rm /run/nft ;;
@@ -16,7 +16,7 @@ const NFT = `case $* in
 esac`;
 
 const IPTABLES = `case $4:$5 in
-  -S:raftyard_private*) exit 1 ;;
+  -S:raftyard_private* | -S:raftyard_labeled*) exit 1 ;;
   -S:) cat /run/jump /run/chain; true ;;
   -S:*) [ -e /run/chain ] ;;
   -C:*) [ -e /run/jump ] ;;

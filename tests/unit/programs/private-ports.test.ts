@@ -28,7 +28,7 @@ const DNS = { address: '172.17.0.1', interfaces: ['wg0'] };
 
 /** Keeps the rules of the private ports' table in a file. */
 const NFT = `case $* in
-  *raftyard_api*) exit 1 ;;
+  *raftyard_api* | *raftyard_labeled*) exit 1 ;;
   *list*) cat /run/nft ;;
   '-f -') sed -n 's/^add rule inet [^ ]* [a-z]* //p' >/run/nft ;;
   delete*) rm /run/nft ;;

@@ -31,6 +31,8 @@ export function lastLabeledRules(input: PlannedHost): LabeledRules | undefined {
   const { node, facts, all, membership } = input;
   const wanted = node.labeledPorts;
   if (wanted === undefined || obstacleOn(input, wanted.bridge) !== undefined) return undefined;
+  // Rules need the ports of sshd and the tunnels. Preflight reads them on every host whose Docker answers.
+  if (facts.containerApi?.labeled === undefined) return undefined;
   // A former node that the plan cannot remove stays admitted.
   const stuck = membership.stuck.map(({ address }) => canonicalAddress(address));
   const lacking = new Set(notAdmitted(stuck, labeledOn(facts)?.admitted ?? []));
