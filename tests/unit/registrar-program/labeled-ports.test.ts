@@ -74,7 +74,7 @@ describe.skipIf(process.platform === 'win32')('the guard', () => {
       statusFile: join(folder, 'status.json'),
     };
     const engine = {
-      listStopped: async () => stoppedOnes,
+      listStopped: async () => stoppedOnes.map(({ Id }) => ({ Id })),
       inspect: async (id: string) => stoppedOnes.find(({ Id }) => Id === id),
     };
     /** Creates the pipe as a starting guard does, and returns a function that reads what has arrived. */
