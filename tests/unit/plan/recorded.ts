@@ -35,7 +35,8 @@ export const withFormerImage = (facts: Facts): Facts =>
 /** Returns the facts after the planned update of the timer's and the guard's programs. */
 export function withUpdatedPrograms(topology: Topology, facts: Facts): Facts {
   const programs = new Map(
-    desiredNodes(topology).map((node) => [
+    // The recorded facts have nothing on labeled ports, so a plan gives these hosts no rules for them.
+    desiredNodes(topology).map(({ labeledPorts: _, ...node }) => [
       node.host,
       [...(node.snapshots?.files ?? []), ...guardFilesOf(node)],
     ]),
