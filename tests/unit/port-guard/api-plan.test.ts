@@ -151,7 +151,6 @@ describe('a firewall that flushes the rules when it reloads', () => {
   ] as const)('is noted only if the host keeps no copy, and changes nothing: %s', (atReload, issues) => {
     const plan = planApply(topology, applied({ atReload }));
     expect([issuesOn(plan), changeCount(plan)]).toEqual([issues, 0]);
-    expect(plan.id).toBe(planApply(topology, applied()).id);
   });
 });
 

@@ -7,6 +7,7 @@ import { rangesPath } from '../../../src/main/range/paths.js';
 import { rangeStatus } from '../../../src/main/range/range.js';
 import { writeState } from '../../../src/main/range/state.js';
 import { withLock } from '../../../src/main/store/file-lock.js';
+import { thisProcess } from '../../../src/main/store/process-identity.js';
 import { temporaryFolder } from '../../support/temporary.js';
 import { fakeIo, fakeServices, raftyard } from '../cli/fake-io.js';
 
@@ -41,6 +42,9 @@ it('says that a range is starting, although its hosts run, only while that proce
     expect(JSON.parse((await status('--json')).stdout)).toMatchObject({ up: false, starting: true });
   });
   expect(await status()).toMatchObject({ code: 0, stdout: expect.stringContaining('1 of 1 host up') });
-  writeFileSync(lock, `${spawnSync(process.execPath, ['--version']).pid}\n`);
+  writeFileSync(
+    lock,
+    JSON.stringify({ ...thisProcess(), pid: spawnSync(process.execPath, ['--version']).pid }),
+  );
   expect(await rangeStatus(name)).not.toHaveProperty('starting');
 });

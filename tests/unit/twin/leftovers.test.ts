@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, it, vi } from 'vitest';
+import { thisProcess } from '../../../src/main/store/process-identity.js';
 import { snapshotFolder } from '../../../src/main/store/snapshots/index.js';
 import { inFolder } from '../../../src/main/store/snapshots/temporary.js';
 import { removeLeftovers, TWINS, twinLock, twinMark } from '../../../src/main/twin/leftovers.js';
@@ -15,7 +16,7 @@ it('removes the hosts, snapshots and decrypted copies of an ended process, and n
   vi.stubEnv('TMPDIR', temporary);
   const { pid } = spawnSync('true');
   const { name, id } = TWINS.rehearsal;
-  writeFileSync(twinLock(name), `${pid} 1\n`);
+  writeFileSync(twinLock(name), JSON.stringify({ ...thisProcess(), pid }));
   for (const folder of [snapshotFolder(id), join(temporary, `raftyard-snapshot-${pid}-abcdef`)])
     mkdirSync(folder, { recursive: true });
   writeFileSync(twinMark(name), '');

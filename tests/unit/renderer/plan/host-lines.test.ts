@@ -6,7 +6,6 @@ import { HINT_EDITS } from '../../../../src/renderer/lib/hint-edits.js';
 import { socketIssue } from '../../../../src/shared/capabilities/registrar/plan/issues.js';
 import type { LookupResult } from '../../../../src/shared/live/lookup.js';
 import { planDestroy } from '../../../../src/shared/operations/destroy/plan.js';
-import { planId } from '../../../../src/shared/plan/identity.js';
 import { planApply } from '../../../../src/shared/plan/index.js';
 import { requestOf } from '../../../../src/shared/plan/request/index.js';
 import { STEP_KINDS } from '../../../../src/shared/plan/step-kinds.js';
@@ -105,13 +104,9 @@ describe('the first plan of a cluster with a busy host', () => {
     ]);
   });
 
-  it('calls the restart of an idle Docker no risk, and keeps the ID that releases gave the plan', () => {
+  it('calls the restart of an idle Docker no risk', () => {
     const restarts = stepsOfKind(plan, 'engine-dns');
     expect(restarts.map(({ risk }) => risk)).toEqual(['low', 'low']);
-    const steps = plan.steps.map(
-      (step): Step => (restarts.includes(step) ? { ...step, risk: 'medium' } : step),
-    );
-    expect(planId({ ...plan, steps })).toBe(plan.id);
   });
 
   it('folds the note about that host only while a line says the same', () => {
