@@ -36,11 +36,13 @@ const apply = async (options: readonly string[], summary = GOOD): Promise<string
 beforeEach(() => writeFileSync(document, withDiscovery(serialiseTopology(topology))));
 
 it('ends the apply that sets up service discovery with commands to try', async () => {
-  expect((await apply(['--yes'])).split('\n').slice(-5)).toEqual([
+  expect((await apply(['--yes'])).split('\n').slice(-7)).toEqual([
     `  ${run}`,
     '',
     expect.any(String),
     `  ${request}`,
+    '',
+    expect.stringMatching(/cannot open port 8080.*publicPorts/),
     '',
   ]);
 });

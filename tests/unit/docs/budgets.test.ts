@@ -16,14 +16,14 @@ const PARTS = [
     paths: /^docs\/reference\/(cli|codes|consul-versions|document|licences)\.md$/,
   },
   { name: 'the evidence', budget: 2_425, paths: /^docs\/(benchmarks|compatibility)\.md$/ },
-  { name: 'the changelog', budget: 300, paths: /^CHANGELOG\.md$/ },
-  { name: 'the page on updating', budget: 1_025, paths: /^docs\/updating\.md$/ },
+  { name: 'the changelog', budget: 500, paths: /^CHANGELOG\.md$/ },
+  { name: 'the page on updating', budget: 1_250, paths: /^docs\/updating\.md$/ },
   {
     name: 'the pages for contributors',
     budget: 12_400,
     paths: /^(CONTRIBUTING\.md$|docs\/(design|development)\/)/,
   },
-  { name: 'the written reference', budget: 32_200, paths: /./ },
+  { name: 'the written reference', budget: 32_700, paths: /./ },
 ];
 
 const pages = [

@@ -106,7 +106,7 @@ describe.each(VERSIONS)('a cluster deployed by %s', (version) => {
           : updatesOf(version, topology, name);
         if (version === ANY_UPDATES)
           expect([...updates, 'registrar-run']).toEqual(expect.arrayContaining(kinds));
-        else expect(kinds).toEqual(version === LAST_RELEASE ? [] : updates);
+        else expect(kinds).toEqual(version === LAST_RELEASE ? ['api-guard'] : updates);
       }
     },
   );

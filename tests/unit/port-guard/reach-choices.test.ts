@@ -68,7 +68,8 @@ const lostComments = (text: string): string[] =>
   );
 
 it('Keep private begins the list, and adds no port twice', () => {
-  expect(entriesOf(withPrivatePorts('name: shop\n', ['80', '443']))).toEqual([80, 443]);
+  expect(entriesOf(withPrivatePorts('raftyard: 1\n', ['80', '443']))).toEqual([80, 443]);
+  expect(entriesOf(withPrivatePorts('raftyard: 2\n', ['80']))).toEqual(['consul', 80]);
   expect(withPrivatePorts(TEXT, ['5432', '6001'])).toBe(TEXT);
 });
 
