@@ -179,7 +179,7 @@ describe('a document that matches an older revision', () => {
     plan: Parameters<typeof revisionIssue>[0] = harmless,
   ) {
     const earlier = { ...revision(older, 'ann@one'), digest: deployedDigest(older) };
-    const current = revision(applied, 'bob@two', [earlier, older]);
+    const current = { ...revision(applied, 'bob@two', [earlier, older]), digest: deployedDigest(applied) };
     const [fresh, upToDate] = [undefined, current].map((seen) => {
       const standing = standingOf(older, { current, seen, appliedBefore: false });
       const match = olderMatch(older, current, seen);
@@ -198,6 +198,7 @@ describe('a document that matches an older revision', () => {
     ['drops Consul’s private ports', { privatePorts: ['5432'] }, { privatePorts: ['consul', '5432'] }],
     ['adds a public port', { publicPorts: ['8080'] }, { publicPorts: [] }],
     ['drops the registrar', {}, { registerContainers: { variables: false } }],
+    ['drops a registrar without options', {}, { registerContainers: {} }],
     ['opens the API to containers', { api: 'containers' }, { api: 'loopback' }],
   ])('needs --overwrite on any computer if it %s', (_, older, applied) => {
     expect(severities({ ...base, ...older }, { ...base, ...applied })).toEqual(REFUSED);
@@ -208,6 +209,15 @@ describe('a document that matches an older revision', () => {
     [{ publicPorts: ['8080'] }, { publicPorts: ['8000-8099'] }],
   ])('is only a warning if it closes ports: %j instead of %j', (older, applied) => {
     expect(severities({ ...base, ...older }, { ...base, ...applied })).toEqual(['warning', 'warning']);
+  });
+
+  it('is not the older one if only a repair has followed it', () => {
+    const same = { ...base, registerContainers: {} };
+    const earlier = { ...revision(same, 'ann@one'), digest: deployedDigest(same) };
+    const current = { ...revision(same, 'bob@two', [earlier, same]), digest: earlier.digest };
+    expect(olderMatch(same, current, undefined)).toBeUndefined();
+    // Stored digests do not tell the two apart.
+    expect(deployedDigest(base)).toBe(earlier.digest);
   });
 
   it('needs --overwrite if its plan has a confirmation, or opens the firewall', () => {

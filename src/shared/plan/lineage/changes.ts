@@ -57,10 +57,14 @@ function keysOf(topology: Topology, byMeaning = false): Keys {
   return keys;
 }
 
+/** A bare `registerContainers: true` has no key. Stored digests lack it, so only comparisons get one. */
+const withRegistrar = (keys: Keys, { registerContainers }: Topology): Keys =>
+  registerContainers === undefined ? keys : new Map([...keys, ['registerContainers', ITEM]]);
+
 /** Returns the keys of topologies in a form in which they can be compared: by their meaning, if the formats have different defaults. */
 function comparable<Topologies extends readonly Topology[]>(...all: Topologies) {
   const isMixed = all.some(({ version }) => version !== all[0]?.version);
-  return all.map((one) => keysOf(one, isMixed)) as { [Index in keyof Topologies]: Keys };
+  return all.map((one) => withRegistrar(keysOf(one, isMixed), one)) as { [Index in keyof Topologies]: Keys };
 }
 
 /** Returns a digest that is equal for documents of one format without {@link documentChanges}. */

@@ -38,7 +38,7 @@ export function olderMatch(
 ): OlderMatch | undefined {
   if (current.earlier.length === 0) return undefined;
   const digest = deployedDigest(topology);
-  if (digest === current.digest) return undefined;
+  // The current revision can have this digest too, and still differ by a bare `registerContainers: true`.
   const revision = withDigests(current, seen).earlier.find((one) => one.digest === digest);
   const theirs = revision && readTopology(current.document).topology;
   if (revision === undefined || theirs === undefined) return undefined;
