@@ -132,19 +132,23 @@ export const dnsSetting = group({
       description:
         "IP addresses of the DNS servers that resolve names outside Consul. If the list is empty, each host's own DNS servers are used. A loopback address, such as `127.0.0.53`, needs `dns.resolver`.",
     }),
-    search: list({
-      onChange: 'restart',
-      rule: searchDomain,
-      max: 6,
-      default: DEFAULT_SEARCH,
-      always: true,
-      visible: hasDns,
-      label: msg`Search domains`,
-      placeholder: msg`no added domains`,
-      help: msg`With service.consul, the name db also finds db.service.consul. A service can then receive connections meant for an intranet host or a restarting container of the same name.`,
-      description:
-        'DNS search domains that Docker gives to containers. With `service.consul`, a service can receive connections meant for an intranet host or a restarting container of the same name.',
-    }),
+    search: {
+      ...list({
+        onChange: 'restart',
+        rule: searchDomain,
+        max: 6,
+        default: DEFAULT_SEARCH,
+        always: true,
+        visible: hasDns,
+        label: msg`Search domains`,
+        placeholder: msg`no added domains`,
+        help: msg`With service.consul, the name db also finds db.service.consul. A service can then receive connections meant for an intranet host or a restarting container of the same name.`,
+        description:
+          'DNS search domains that Docker gives to containers. With `service.consul`, a service can receive connections meant for an intranet host or a restarting container of the same name.',
+      }),
+      // Only an absent key reads as this very list. An equal one was stated, and a plan needs that: see omitted-choices.ts.
+      write: (domains: readonly string[]) => (domains === DEFAULT_SEARCH ? undefined : domains),
+    },
   },
 });
 

@@ -11,6 +11,7 @@ import { withDigests } from '../../../shared/plan/lineage/older.js';
 import { movedPath } from '../../../shared/plan/lineage/paths.js';
 import type { Lineage, Revision } from '../../../shared/plan/lineage/types.js';
 import { withoutHosts, withServers } from '../../../shared/plan/lineage/update.js';
+import { omittedChoices } from '../../../shared/plan/omitted-choices.js';
 import { runsServer } from '../../../shared/plan/server-data.js';
 import { traitsOf } from '../../../shared/plan/step-kinds.js';
 import type { Plan, Step } from '../../../shared/plan/types.js';
@@ -32,13 +33,17 @@ import { writeRevision } from './revision-file.js';
 /** Issues of a plan after which former servers may still have data. */
 const STAYS: ReadonlySet<IssueCode> = new Set<IssueCode>(['leave-waits', 'no-leader']);
 
-/** Returns the revision of a run: the previous one if it changes neither a host nor what the document deploys. */
+/** Returns the revision of a run: the previous one if it changes neither a host nor what the document deploys or states. */
 function revisionOf(topology: Topology, plan: Plan, baseline: Baseline, who: string): Revision | undefined {
   const { previous, lineage, records } = baseline;
   if (plan.kind !== 'apply' || !records) return undefined;
   const before = previous && readTopology(previous.document).topology;
   const changed = before === undefined ? [] : documentChanges(before, topology);
-  if (before !== undefined && changed.length === 0 && changeCount(plan) === 0) return previous;
+  const document = documentOf(topology);
+  const statesMore = (): boolean =>
+    omittedChoices(topology, document).length < omittedChoices(topology, previous?.document ?? '').length;
+  if (before !== undefined && changed.length === 0 && changeCount(plan) === 0 && !statesMore())
+    return previous;
   const earlier = (previous === undefined ? [] : [previous, ...previous.earlier]).slice(0, MAX_EARLIER);
   const revision = {
     clusterId: topology.id,
@@ -49,7 +54,7 @@ function revisionOf(topology: Topology, plan: Plan, baseline: Baseline, who: str
     at: new Date().toISOString(),
     changed: changed.slice(0, MAX_CHANGED).map(({ key }) => key.slice(0, MAX_TEXT)),
     digest: deployedDigest(topology),
-    document: documentOf(topology),
+    document,
     earlier: earlier.map(({ number, id, who: by, at, changed: keys }) => ({
       number,
       id,
