@@ -32,6 +32,7 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'not-in-topology': 'error',
   'check-critical': 'error',
   'service-missing': 'error',
+  'check-output-cut': 'error',
   'name-down': 'error',
   'service-unavailable': 'error',
   // Its critical checks are errors of their own.
@@ -121,7 +122,7 @@ export const isOfApplication = ({ code }: Pick<LiveProblem, 'code'>): boolean =>
 
 /** Returns whether a problem leaves Consul itself healthy. */
 export const sparesConsul = (one: Pick<LiveProblem, 'code'>): boolean =>
-  isOfApplication(one) || one.code === 'mute-outdated';
+  isOfApplication(one) || one.code === 'mute-outdated' || one.code === 'check-output-cut';
 
 export type Companion = 'resolver' | 'registrar';
 

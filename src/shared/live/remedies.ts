@@ -191,6 +191,7 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'mute-outdated': unmuting,
   'mute-unused': unmuting,
   'service-missing': () => [PLAN],
+  'check-output-cut': { manual: msg`Only you know whether the response may be stored.` },
   'service-crashed': ofCrash,
   'container-crashed': ofCrash,
   'worker-failed': ofCrash,

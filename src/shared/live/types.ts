@@ -171,6 +171,7 @@ export type LiveProblemCode =
   | 'servers-disagree'
   | 'not-joined'
   | 'service-missing'
+  | 'check-output-cut'
   | 'name-down'
   | 'name-degraded'
   | 'name-waiting'

@@ -99,7 +99,7 @@ type WrittenCheck = z.infer<typeof check>;
  * Consul takes 0 for its own default, so the last byte of a body remains. It cannot stream an output that is not UTF-8. Of all small
  * sizes, 1 is the least likely to cut a character, because most bodies end in ASCII.
  */
-const NO_BODY = 1;
+export const NO_BODY = 1;
 
 /** Returns whether the HTTP checks of a topology or document store no body by default. Older agents do not start with the setting. */
 export const omitsBodies = (document: unknown): boolean =>

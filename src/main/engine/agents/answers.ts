@@ -2,6 +2,7 @@
 
 import PQueue from 'p-queue';
 import { redactedOutput } from '../../../shared/doctor/report-redaction.js';
+import { isCut } from '../../../shared/live/cut-output.js';
 import {
   type CheckStatus,
   isMaintenanceCheck,
@@ -40,6 +41,7 @@ export function toCheck(check: HealthCheck): ObservedCheck {
   const { node, check: id, name, serviceId, service } = check;
   const output = isMaintenanceCheck(id) || isClaimId(serviceId) ? check.notes : shownOutput(check);
   const shown = { node, id, name, status, output: output.slice(0, MAX_OUTPUT), serviceId, service };
+  if (isCut(check)) return { ...shown, isCut: true };
   return check.hasChanged ? { ...shown, hasChanged: true } : shown;
 }
 

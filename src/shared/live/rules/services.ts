@@ -4,6 +4,7 @@ import { complete, gapOf, partial, type Reading, visibleIn } from '../../reading
 import { asAgent, asNode, because, firstOf, type Message, msg, offering, suggest } from '../../text/index.js';
 import { howToEndTurn, whoHoldsTurn } from '../../values/turn-words.js';
 import { checkHint } from '../check-response.js';
+import { cutOutput, KEEP_OUTPUT_WHOLE } from '../cut-output.js';
 import { type Evidence, isPending, PENDING } from '../evidence.js';
 import { SERF } from '../lookup.js';
 import { replaceToken } from '../lookup-dns.js';
@@ -86,7 +87,7 @@ function rejectedTokens({ survey }: Evidence, datacenter: string) {
 export const SERVICE_RULES = [
   rule({
     subject: msg`health checks`,
-    codes: ['check-critical', 'redeploy-stalled'],
+    codes: ['check-critical', 'check-output-cut', 'redeploy-stalled'],
     essential: (datacenter) =>
       msg`the health checks of ${datacenter} cannot be read, so their state is unknown`,
     over: eachDatacenter,
@@ -121,6 +122,16 @@ export const SERVICE_RULES = [
       ),
       ...checks.flatMap((check) =>
         check.status === 'critical' ? checkProblem(evidence, live.name, check) : [],
+      ),
+      ...checks.flatMap(({ isCut, node, service }) =>
+        isCut
+          ? problem(
+              'check-output-cut',
+              { ...place, node, service },
+              cutOutput(service, node),
+              KEEP_OUTPUT_WHOLE,
+            )
+          : [],
       ),
     ],
   }),
