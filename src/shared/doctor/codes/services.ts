@@ -1,6 +1,5 @@
 /** The codes of faults of services, their checks and their registration. */
 import { REGISTER_HOST_ADDRESS } from '../../live/confined-address.js';
-import { KEEP_OUTPUT_WHOLE } from '../../live/cut-output.js';
 import { msg, offering, suggest } from '../../text/index.js';
 import { APPLY, entry, faultOrRisk } from './entry.js';
 
@@ -193,7 +192,10 @@ export const SERVICE_CODES = {
     'context deadline exceeded',
   ),
   'name-down': entry(msg`A service, or one of its tags, has no instance in DNS`, LOOK_UP),
-  'check-output-cut': entry(msg`A check stores part of a character`, KEEP_OUTPUT_WHOLE),
+  'check-output-cut': entry(
+    msg`A check stores part of a character`,
+    msg`Write output_max_size: false in the check.`,
+  ),
   'service-missing': entry(msg`A service of the document is not registered`, APPLY),
   'node-differs': entry(msg`An agent differs from the document`, APPLY),
   'not-in-topology': entry(msg`A member is not in the document`, msg`Add it to the document, or remove it.`),
