@@ -16,4 +16,5 @@ export const isCut = ({ notes, output }: Readonly<Record<'notes' | 'output', str
 export const cutOutput = (service: string, node: string): Message =>
   msg`the HTTP check of ${service} on ${asNode(node)} stores part of a character, so blocking queries may find no instance of the service`;
 
-export const KEEP_OUTPUT_WHOLE = msg`Write output_max_size: false in that check, and apply the document. Everyone who reads the catalog then sees the response, which must be UTF-8 and under 4 KB.`;
+/** An agent delays a new output by up to 1.5 times its `check_update_interval` of 5 minutes. */
+export const KEEP_OUTPUT_WHOLE = msg`Write output_max_size: false in that check and apply the document, which takes effect within 8 minutes. Everyone who reads the catalog then sees the response, which must be UTF-8 and under 4 KB.`;

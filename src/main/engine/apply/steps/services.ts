@@ -9,7 +9,7 @@ import { allNodes } from '../../../../shared/topology/index.js';
 import { NO_BODY } from '../../../../shared/topology/services-shape.js';
 import type { HealthCheck } from '../../../consul/client.js';
 import { joinReasons } from '../../agents/servers.js';
-import { type Action, agentOf, pollInStep, type StepContext } from '../context.js';
+import { type Action, agentOf, pollInStep, retryUntilReady, type StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
 
 /** A refused agent retries its registration after 15 to 30 seconds, which can happen more than once around an election. */
@@ -37,7 +37,7 @@ async function noteCutOutputs(name: string, context: StepContext): Promise<void>
     (found) => found.every(hasRun),
   );
   for (const { service } of checks.filter(isCut))
-    context.clock.notes?.push(msg`Warning: ${cutOutput(service, name)}. ${KEEP_OUTPUT_WHOLE}`);
+    context.apply.notes?.push(msg`${cutOutput(service, name)}. ${KEEP_OUTPUT_WHOLE}`);
 }
 
 /** Waits until the catalog matches the node's services in the document. @throws RaftyardError consul-api after two minutes */
@@ -57,7 +57,7 @@ export async function waitForServices(action: Action<'services'>, context: StepC
     lacking().catch((error: unknown) => toEnvelope(error).message),
   );
   if (why === null) {
-    await noteCutOutputs(node, context);
+    await retryUntilReady(context, () => noteCutOutputs(node, context));
     return 'done';
   }
   throw new RaftyardError('consul-api', msg`services of ${node}: ${why}`, {

@@ -45,7 +45,7 @@ async function notesAfter(...outputs: string[]): Promise<string[]> {
     connection: { host: { name: 'a' }, http },
     step: { node: 'node1' },
     nodes: new Map(),
-    clock: { notes },
+    apply: { notes },
     signal: new AbortController().signal,
   } as unknown as StepContext);
   return notes.map((note) => english(note));
