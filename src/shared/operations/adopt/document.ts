@@ -16,10 +16,11 @@ import {
   type TopologyDocument,
   writtenAt,
 } from '../../topology/index.js';
-import { fields, list } from '../../topology/lenient.js';
+import { type Fields, fields, list } from '../../topology/lenient.js';
 import { type Listen, PROTOCOLS, type Protocol, portOf } from '../../topology/listen.js';
 import { setSecure } from '../../topology/secure-edits.js';
 import { NOT_SECURED, secureFrom } from '../../topology/secure-parts.js';
+import { omitsBodies } from '../../topology/services-shape.js';
 import { endpoint } from '../../values/index.js';
 import { flagName } from '../../versions/index.js';
 
@@ -75,6 +76,17 @@ function addMissing(document: TopologyDocument, at: DocumentPath, keys: Document
     if (document.get([...at, key]) === undefined) document.set([...at, key], value as DocumentValue);
     else if ([...at, key].includes('config') && isMapping(value) && isMapping(document.get([...at, key])))
       addMissing(document, [...at, key], value);
+}
+
+/** Returns a node's recorded keys for a document whose HTTP checks store no body unless they say so. The old agent's did store it. */
+function withBodies(keys: DocumentKeys): DocumentKeys {
+  if (keys['services'] === undefined) return keys;
+  const stated = (check: Fields) =>
+    check['http'] === undefined ? check : { ...check, output_max_size: check['output_max_size'] ?? false };
+  const services = list(keys['services'])
+    .map(fields)
+    .map((service) => ({ ...service, checks: list(service['checks']).map(fields).map(stated) }));
+  return { ...keys, services };
 }
 
 /** A record lists the parts of `secure` that are on, whatever the document's format. */
@@ -145,7 +157,8 @@ export function managedDocument(text: string, topology: Topology, records: Recor
     for (const [index, { node, record, nodeAt, hostAt }] of places.entries()) {
       const own = lacking[index]?.filter((option) => !common.includes(option)) ?? [];
       if (own.length > 0) document.set([...nodeAt, 'agentOptions'], [...node.agentOptions, ...own]);
-      addMissing(document, nodeAt, record.agent.nodeKeys);
+      const { nodeKeys } = record.agent;
+      addMissing(document, nodeAt, omitsBodies(topology) ? withBodies(nodeKeys) : nodeKeys);
       if (record.agent.keepsCheckNames === true) keepCheckNames(document, nodeAt);
       if (record.agent.wal === true && !selectsWal(topology, node))
         document.set([...nodeAt, 'config', 'raft_logstore', 'backend'], 'wal');

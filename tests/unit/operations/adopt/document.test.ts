@@ -16,6 +16,15 @@ describe('the document of an adopted cluster', () => {
     expect(managed()).not.toMatch(/unmanaged|listen/);
   });
 
+  it.each([1, 2])('keeps how much each HTTP check stores, in format %i', (format) => {
+    const http = { http: 'http://127.0.0.1/', interval: '5s' };
+    const checks = [http, { ...http, output_max_size: 1 }, { ...http, output_max_size: 99 }, { ttl: '5s' }];
+    const records = recordsOf(() => ({ nodeKeys: { services: [{ name: 'web', checks }] } }));
+    const text = managed(records, IMPORTED.replace('raftyard: 1', `raftyard: ${format}`));
+    const adopted = topologyOf(text).datacenters[0]?.nodes[0]?.services?.[0]?.checks;
+    expect(adopted?.map((check) => check.output_max_size)).toEqual([undefined, 1, 99, undefined]);
+  });
+
   it('keeps the names that Consul gave unnamed checks, unless an earlier release adopted the agent', () => {
     const services = [
       { name: 'web', id: 'web-1', checks: [{ ttl: '1m' }, { ttl: '2m', name: 'own' }], check: { ttl: '3m' } },
