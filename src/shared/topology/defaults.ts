@@ -95,6 +95,15 @@ export function withDefaults(document: Fields): Fields {
 export const spelledOut = (settings: object): Fields =>
   mapKeys(fields(settings), (value, row) => value ?? row.set1);
 
+/**
+ * Returns the settings of a topology in a form that means the same in each format. Of the retired keys, only `hostVariables` has a meaning
+ * of its own, and only for the env files of applications.
+ */
+export function meaningOf(settings: object, hasApplications: boolean): Fields {
+  const all = spelledOut(settings);
+  return { ...withoutRetired(all), ...(hasApplications && { hostVariables: all['hostVariables'] }) };
+}
+
 /** Returns a document without the keys that only repeat its defaults. */
 export const withoutDefaults = (document: Fields): Fields =>
   mapKeys(document, (value, row) => (equal(value, row[setOf(document)]) ? undefined : value));

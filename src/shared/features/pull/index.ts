@@ -78,7 +78,10 @@ export function mergeDocuments(input: MergeInput, choose: Choose = () => undefin
   const spelling = spellingFor(ours.topology, theirs.topology, base);
   const valuesOf = (topology: Topology): Fields => clusterValues(topology, spelling);
   const [mine, other] = [valuesOf(ours.topology), valuesOf(theirs.topology)];
-  const { merged, conflicts } = mergeValues(base && valuesOf(base), mine, other, choose);
+  // Format 2 cannot turn `hostVariables` off, so that difference is kept.
+  const offered =
+    ours.topology.version === 2 ? defined({ ...other, hostVariables: mine['hostVariables'] }) : other;
+  const { merged, conflicts } = mergeValues(base && valuesOf(base), mine, offered, choose);
   const open = conflicts.filter(({ key }) => choose(key) === undefined);
   if (open.length > 0) return { text: input.ours, conflicts, open, sensitive: [], kept: [] };
   const { hosts, taken } = mergedHosts(

@@ -1,7 +1,7 @@
 /** Plain values of a document, in a form that does not depend on how it is written. */
 
 import { own } from '../../topology/compare.js';
-import { asWritten, spelledOut, withoutRetired } from '../../topology/defaults.js';
+import { asWritten, meaningOf } from '../../topology/defaults.js';
 import { type Fields, fields, list } from '../../topology/lenient.js';
 import { writeHost } from '../../topology/serialise.js';
 import { omitsBodies, writeServices } from '../../topology/services-shape.js';
@@ -62,19 +62,25 @@ export interface Spelling {
   readonly byMeaning: boolean;
   /** Checks are written as in our document: see {@link omitsBodies}. */
   readonly withoutBodies: boolean;
+  /** One of the documents has applications: see {@link meaningOf}. */
+  readonly hasApplications: boolean;
 }
 
 export const spellingFor = (ours: Topology, ...others: readonly (Topology | undefined)[]): Spelling => ({
   byMeaning: [ours, ...others].some((one) => one?.version === 2),
   withoutBodies: omitsBodies(ours),
+  hasApplications: [ours, ...others].some((one) => one?.applications?.length),
 });
 
 /** Returns what a topology says about the cluster: with client groups expanded and defaults filled in, and without SSH settings. */
-export function clusterValues(topology: Topology, { byMeaning, withoutBodies }: Spelling): Fields {
+export function clusterValues(
+  topology: Topology,
+  { byMeaning, withoutBodies, hasApplications }: Spelling,
+): Fields {
   const settings = writeSettings(SETTINGS, topology);
   return {
     ...(byMeaning
-      ? { ...withoutRetired(spelledOut(settings)), secure: topology.secure }
+      ? { ...meaningOf(settings, hasApplications), secure: topology.secure }
       : asWritten({ ...settings, raftyard: 1 })),
     [PRIMARY]: topology.datacenters[0]?.name,
     datacenters: topology.datacenters.map(({ name, nodes }) => ({
