@@ -1,6 +1,6 @@
 /** Compares documents by what they deploy. SSH settings and the names of hosts are left out: they can differ between operators. */
 import { digestOf } from '../../digest.js';
-import { spelledOut, withoutRetired } from '../../topology/defaults.js';
+import { meaningOf } from '../../topology/defaults.js';
 import type { Topology } from '../../topology/types.js';
 
 /** A difference in one key, such as `applications.billing`. */
@@ -41,9 +41,9 @@ function collect(keys: Map<string, string>, key: string, value: unknown): void {
   else if (value !== undefined) keys.set(key, JSON.stringify(value));
 }
 
-function keysOf(topology: Topology, byMeaning = false): Keys {
+function keysOf(topology: Topology, byMeaning = false, hasApplications = false): Keys {
   const { hosts, datacenters, secureByOmission: _omitted, ...given } = topology;
-  const settings = byMeaning ? withoutRetired(spelledOut(given)) : given;
+  const settings = byMeaning ? meaningOf(given, hasApplications) : given;
   const byName = new Map(hosts.map((host) => [host.name, host]));
   const nodes = datacenters.flatMap(({ name: datacenter, nodes: own }) =>
     own.map(({ host, ...node }) => {
@@ -64,7 +64,10 @@ const withRegistrar = (keys: Keys, { registerContainers }: Topology): Keys =>
 /** Returns the keys of topologies in a form in which they can be compared: by their meaning, if the formats have different defaults. */
 function comparable<Topologies extends readonly Topology[]>(...all: Topologies) {
   const isMixed = all.some(({ version }) => version !== all[0]?.version);
-  return all.map((one) => withRegistrar(keysOf(one, isMixed), one)) as { [Index in keyof Topologies]: Keys };
+  const hasApplications = all.some(({ applications }) => applications?.length);
+  return all.map((one) => withRegistrar(keysOf(one, isMixed, hasApplications), one)) as {
+    [Index in keyof Topologies]: Keys;
+  };
 }
 
 /** Returns a digest that is equal for documents of one format without {@link documentChanges}. */
