@@ -6,6 +6,7 @@ import { topologyOf, withImage } from '../../../src/main/engine/state/topology-o
 import { type DocumentOptions, withOmittedChoices } from '../../../src/main/operations/apply/document.js';
 import { HINT_EDITS, withValues } from '../../../src/renderer/lib/hint-edits.js';
 import { desiredNodes, secretGuardPath, templateOf } from '../../../src/shared/desired/index.js';
+import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, planApply } from '../../../src/shared/plan/index.js';
 import { omittedChoices } from '../../../src/shared/plan/omitted-choices.js';
@@ -79,6 +80,22 @@ describe('a container without the entrypoint that checks its secrets', () => {
           `"${key}":`,
         );
     expect(changeCount(planApply(topology, withSecretGuards(topology, facts), options))).toBe(0);
+  });
+
+  it.each(['unrecorded', 'edited'])('loses that file at a destroy, even if it is %s', (kind) => {
+    const { topology, facts } = recordedCluster('acl');
+    const path = secretGuardPath(topology.workdir);
+    const recorded = kind === 'edited' ? [{ path, sha256: 'earlier' }] : [];
+    const guarded = changed(withSecretGuards(topology, facts), ({ workdir }) => {
+      const state = workdir.state ?? expect.unreachable();
+      return { workdir: { ...workdir, state: { ...state, files: [...state.files, ...recorded] } } };
+    });
+    const removing = (found: Facts) =>
+      stepsOfKind(planDestroy(topology, found), 'file-remove').flatMap(({ host, action }) =>
+        action.kind === 'file-remove' && action.path === path ? host : [],
+      );
+    expect(removing(guarded).sort()).toEqual(topology.hosts.map(({ name }) => name));
+    expect(removing(facts)).toEqual([]);
   });
 
   it('gets no setting of a part that is still to be rolled out', () => {

@@ -6,7 +6,7 @@ import { reloadDuePath } from '../../desired/agent-config/settings.js';
 import { entrypointPaths } from '../../desired/entrypoint.js';
 import { verifiedImagePath } from '../../desired/index.js';
 import { CLUSTER_LABEL, isOwnVolume, NODE_LABEL } from '../../desired/labels.js';
-import { statePath } from '../../desired/paths.js';
+import { secretGuardPath, statePath } from '../../desired/paths.js';
 import type { DesiredNode } from '../../desired/types.js';
 import { enableCommands, isManaged } from '../../shell/firewall.js';
 import { commandLine } from '../../shell/quote.js';
@@ -241,7 +241,13 @@ function removeFiles(node: DesiredNode, facts: ReachableFacts, lane: Lane, kept:
     }
     addFileRemoval(lane, { path, sha256, directory });
   };
-  for (const file of state.files) {
+  // A guard that stayed, unrecorded or edited, would stop the agent of the next deployment.
+  const guard = fileAt(facts, secretGuardPath(node.workdir));
+  const files = [
+    ...state.files.filter(({ path }) => path !== guard?.path),
+    ...(guard === undefined ? [] : [guard]),
+  ];
+  for (const file of files) {
     const have = fileAt(facts, file.path);
     if (have !== undefined && have.sha256 !== file.sha256) {
       lane.builder.issue({
@@ -281,7 +287,7 @@ function removeFiles(node: DesiredNode, facts: ReachableFacts, lane: Lane, kept:
     remove(path, false);
     remove(`${node.workdir}/.raftyard`, true);
   }
-  const directories = new Set(state.files.map((file) => file.path.slice(0, file.path.lastIndexOf('/'))));
+  const directories = new Set(files.map((file) => file.path.slice(0, file.path.lastIndexOf('/'))));
   directories.delete(node.workdir);
   for (const directory of directories) remove(directory, true);
   const { version, clusterId, clusterName, madeWorkdir } = state;
