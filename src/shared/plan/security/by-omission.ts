@@ -1,4 +1,4 @@
-/** Keeps a key that is merely missing from securing a running cluster, as after a document has changed its format. Pure. */
+/** Keeps a key that is merely missing from securing an existing cluster, as after a document has changed its format. Pure. */
 import { CLUSTER_LABEL } from '../../desired/labels.js';
 import { msg, offering } from '../../text/index.js';
 import {
@@ -28,6 +28,13 @@ const hasAgent = ({ workdir, agent, containers }: ReachableFacts, id: string): b
   agent !== undefined ||
   (workdir.state !== undefined && containers.some(({ labels }) => labels[CLUSTER_LABEL] === id));
 
+/** The record that `destroy` leaves for a later run lists no files, and does not say whether the agent was secured. */
+const hasAgentRecord = ({ workdir: { state } }: ReachableFacts, id: string): boolean =>
+  state?.clusterId === id && (state.files.length > 0 || securedParts(state).length > 0);
+
+const hasData = ({ volume }: ReachableFacts, id: string): boolean =>
+  volume?.labels[CLUSTER_LABEL] === id && volume.hasRaftData !== false;
+
 /** Returns the line of a document that gives it these parts. */
 function lineFor(topology: Topology, secure: Secure): string {
   const written = writtenSecure(topology, secure);
@@ -35,20 +42,29 @@ function lineFor(topology: Topology, secure: Secure): string {
   return `secure: ${typeof written === 'boolean' ? written : `{ ${parts.join(', ')} }`}`;
 }
 
-/** Returns the blocker of a plan that would turn on a part of `secure` that the document leaves out; null if there is none. */
-export function omissionBlocker(topology: Topology, facts: Facts): PlanIssue | null {
-  const running = Object.values(facts).flatMap((host) =>
-    host.reachable && hasAgent(host, topology.id) ? [host] : [],
-  );
-  if (running.length === 0) return null;
+/**
+ * Returns the blocker of a plan that would turn on a part of `secure` that the document leaves out; null if there is none. If only data
+ * volumes are left, the cluster may have been secured, and a confirmation is enough.
+ */
+export function omissionIssue(topology: Topology, facts: Facts): PlanIssue | null {
+  const hosts = Object.values(facts).filter((host) => host.reachable);
+  const known = hosts.filter((host) => hasAgent(host, topology.id) || hasAgentRecord(host, topology.id));
+  if (known.length === 0 && !hosts.some((host) => hasData(host, topology.id))) return null;
   const lacking = (topology.secureByOmission ?? []).filter(
-    (part) => topology.secure[part] && !running.some((host) => hasPart(host, part)),
+    (part) => topology.secure[part] && !known.some((host) => hasPart(host, part)),
   );
   if (lacking.length === 0) return null;
   const asToday = secureWith((part) => topology.secure[part] && !lacking.includes(part));
   const isWhole = lacking.length === SECURE_PARTS.length;
   const keys = isWhole ? ['secure'] : lacking.map((part) => `secure.${part}`);
   const hint = msg`To secure it, write \`${lineFor(topology, topology.secure)}\`. To keep it as it is, write \`${lineFor(topology, asToday)}\`.`;
+  if (known.length === 0)
+    return {
+      severity: 'confirm',
+      code: 'secure-unstated',
+      message: msg`The hosts still have data of this cluster, and no record of whether it was secured. This plan secures it because the document leaves out ${keys}, which cannot be undone`,
+      hint: msg`If it was not secured and should stay so, write \`${lineFor(topology, asToday)}\`.`,
+    };
   return {
     severity: 'blocker',
     code: 'secure-unstated',

@@ -25,7 +25,7 @@ import { fileAt } from '../host/files.js';
 import { type HostInput, securedParts } from '../host/steps.js';
 import type { IssueCode } from '../issue-codes.js';
 import { isSkipped } from '../skipped.js';
-import { omissionBlocker } from './by-omission.js';
+import { omissionIssue } from './by-omission.js';
 import { caFileOf, replacesCa } from './ca-progress.js';
 import { type CertificateDates, caIssue } from './certificate-dates.js';
 import type { PlannedExposure } from './exposed-access.js';
@@ -206,7 +206,7 @@ export function secretIssues(
     builder.issue({ severity: 'blocker', code, message, hint, ...(host === undefined ? {} : { host }) });
   turnedOff(topology, nodes, facts, block);
   if (!isSecured(topology.secure)) return;
-  const unstated = omissionBlocker(topology, facts);
+  const unstated = omissionIssue(topology, facts);
   if (unstated !== null) builder.issue(unstated);
   if (secrets === undefined) {
     block(
