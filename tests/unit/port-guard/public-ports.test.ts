@@ -44,6 +44,16 @@ describe('in a document', () => {
     const errors = read(keys).findings.filter(({ severity }) => severity === 'error');
     expect(errors.map(({ code }) => code)).toEqual(codes);
   });
+
+  it.each([
+    [2, '', true],
+    [2, 'privatePorts: []', false],
+    [1, '', false],
+  ])('a port of Consul in format %i with %j is also private: %s', (format, keys, isPrivate) => {
+    const text = serialiseTopology(servers(3)).replace('raftyard: 1', `raftyard: ${format}\n${keys}`);
+    const { findings } = readTopology(`${text}registerContainers: true\npublicPorts: [8301]\n`);
+    expect(findings.some(({ code }) => code === 'public-and-private')).toBe(isPrivate);
+  });
 });
 
 describe('an edit', () => {

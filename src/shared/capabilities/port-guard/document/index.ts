@@ -1,6 +1,7 @@
 /** Rules of the document for `api: containers`, `privatePorts` and `publicPorts`. */
 
 import { msg } from '../../../text/message.js';
+import { effectiveAt } from '../../../topology/defaults.js';
 import type { Draft } from '../../../topology/draft.js';
 import { fields, list } from '../../../topology/lenient.js';
 import { AGENT_PORTS, writtenPort } from '../../../topology/private-ports.js';
@@ -47,7 +48,7 @@ function checkPrivatePorts(value: unknown, { hosts }: Draft, report: Report): vo
 
 /** Refuses a port that is both public and private. */
 function checkPublicPorts(value: unknown, report: Report): void {
-  const privateEntries = list(fields(value)['privatePorts']).map(writtenPort);
+  const privateEntries = list(effectiveAt(value, ['privatePorts'])).map(writtenPort);
   for (const [index, entry] of list(fields(value)['publicPorts']).map(String).entries()) {
     const rival = privateEntries.find((one) =>
       overlapsPorts(entry, one === CONSUL_ENTRY ? AGENT_PORTS : [one]),
