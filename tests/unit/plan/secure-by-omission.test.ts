@@ -6,7 +6,6 @@ import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import { english } from '../../../src/shared/text/index.js';
 import { readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
-import { changed } from '../capabilities/registrar/fixture.js';
 import { bareFacts } from './fixture.js';
 import { applied, at, KNOWN, plain, secured } from './secured.js';
 
@@ -43,7 +42,13 @@ it('is blocked while the agents of an unsecured cluster are stopped', () => {
 
 describe('without containers', () => {
   const left = (facts: Facts, workdir: (own: ReachableFacts['workdir']) => ReachableFacts['workdir']) =>
-    changed(facts, (host) => ({ containers: [], agent: undefined, workdir: workdir(host.workdir) }));
+    Object.fromEntries(
+      Object.entries(facts).map(([name, host]) => {
+        if (!host.reachable) return [name, host];
+        const { agent: _agent, ...rest } = host;
+        return [name, { ...rest, containers: [], workdir: workdir(host.workdir) }];
+      }),
+    );
   const asked = (facts: Facts, line = '') => [blockers(facts, line), blockers(facts, line, 'confirm')];
   const CONFIRMATION = [[], ['If it was not secured and should stay so, write `secure: false`.']];
 
