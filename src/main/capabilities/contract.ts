@@ -21,7 +21,7 @@ import type { ClusterSecrets } from '../engine/secrets/index.js';
 import type { Sections } from '../host/script-sections.js';
 import type { HostConnection } from '../host/types.js';
 import type { ConnectionOf, HostContext } from '../host/with-host.js';
-import type { LabeledPortsOf } from '../probes/labeled-entrances.js';
+import type { LabeledProbe } from '../probes/labeled-entrances.js';
 import type { RunScript } from '../probes/unprompted.js';
 
 export type CapabilityFacts = Pick<
@@ -91,7 +91,7 @@ export interface HealthCheck {
     access: Pick<ClusterAccess, 'secrets'>,
   ): Promise<readonly LiveProblem[]>;
   /** Returns the reader of the ports that labels close to the internet. */
-  readonly labeledPorts?: (topology: Topology) => LabeledPortsOf | undefined;
+  readonly labeledPorts?: (topology: Topology) => LabeledProbe | undefined;
 }
 
 /** What a capability adds to the result of a lookup. */

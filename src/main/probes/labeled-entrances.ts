@@ -18,13 +18,21 @@ type Labeled = NonNullable<Entrance['labeled']>;
 
 type Container = Docker.ContainerInspectInfo;
 
-/** Returns the host's ports at which a container's labels ask for a service, such as `5432/tcp`. */
-export type LabeledPortsOf = (container: Container, all: readonly Container[]) => readonly string[];
+export interface LabeledProbe {
+  /** Read-only lines that print the section `spared`: the ports that no label closes on the host, separated by spaces. */
+  readonly sparedScript: string;
+  /** Returns the host's ports at which a container's labels ask for a service, such as `5432/tcp`. */
+  readonly portsOf: (container: Container, all: readonly Container[]) => readonly string[];
+}
 
 const textOf = ({ port, protocol }: Pick<HostPort, 'port' | 'protocol'>): string => `${port}/${protocol}`;
 
 /** Returns the labeled ports of the running containers. */
-function labeledAmong(all: readonly Container[], portsOf: LabeledPortsOf, now: number): Map<string, Labeled> {
+function labeledAmong(
+  all: readonly Container[],
+  portsOf: LabeledProbe['portsOf'],
+  now: number,
+): Map<string, Labeled> {
   return new Map(
     all
       .filter(({ State }) => State.Running)
@@ -37,16 +45,18 @@ function labeledAmong(all: readonly Container[], portsOf: LabeledPortsOf, now: n
 
 /**
  * Returns a function that marks the entrances of a published port.
- * @param all the output of {@link HOST_TIME_SCRIPT} and of the script of private ports
+ * @param all the output of {@link HOST_TIME_SCRIPT}, of the script of private ports, and of the probe's
  */
 export function labelMarker(
   containers: readonly Container[],
   all: Sections,
-  portsOf: LabeledPortsOf = () => [],
+  { portsOf }: Pick<LabeledProbe, 'portsOf'> = { portsOf: () => [] },
 ): (port: HostPort) => HostPort {
   const labeled = labeledAmong(containers, portsOf, Number(all.get('now')?.[0]) * 1000);
   const closed = new Set((parseLabeledPorts(all) ?? []).flatMap((rules) => rules.closed.map(textOf)));
+  const spared = all.get('spared')?.[0]?.split(' ') ?? [];
   return (port) => {
+    if (spared.includes(String(port.port))) return port;
     const text = textOf(port);
     const marks = defined({ labeled: labeled.get(text), isClosed: closed.has(text) || undefined });
     return {

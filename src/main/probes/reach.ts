@@ -19,7 +19,7 @@ import {
   listeningPortsOf,
   publishedPortsOf,
 } from './entrances.js';
-import { HOST_TIME_SCRIPT, type LabeledPortsOf, labelMarker } from './labeled-entrances.js';
+import { HOST_TIME_SCRIPT, type LabeledProbe, labelMarker } from './labeled-entrances.js';
 import { MASQUERADE_SCRIPT, parseMasquerade } from './masquerade.js';
 import { ADDRESSES_SCRIPT, LISTENERS_SCRIPT, parseAddresses, parseListeners } from './network.js';
 import { namedBridges, readFiltering } from './own-host.js';
@@ -50,7 +50,7 @@ const publishesOnLoopback = (container: Docker.ContainerInspectInfo): boolean =>
 
 export interface ExposureRequest {
   /** Absent without a registrar. */
-  readonly labeledPortsOf?: LabeledPortsOf | undefined;
+  readonly labeled?: LabeledProbe | undefined;
   /** Those of the applications. Raftyard's own are left out. */
   readonly containers: readonly Docker.ContainerInspectInfo[];
   /** Raftyard's own. Only their published ports are read. */
@@ -74,13 +74,13 @@ export interface Exposure {
 export async function readExposure(
   connection: HostConnection,
   run: RunScript,
-  { labeledPortsOf, containers, own = [], services, asMember = false }: ExposureRequest,
+  { labeled, containers, own = [], services, asMember = false }: ExposureRequest,
 ): Promise<Exposure> {
   const docker = await connection.docker();
   const onHost = containers.filter(isOnHostNetwork);
   const [output, networks] = await Promise.all([
     run(
-      `${SCRIPT}${asMember || onHost.length > 0 ? NEEDS_ROOT : ''}${asMember ? MASQUERADE_SCRIPT : ''}`,
+      `${SCRIPT}${labeled?.sparedScript ?? ''}${asMember || onHost.length > 0 ? NEEDS_ROOT : ''}${asMember ? MASQUERADE_SCRIPT : ''}`,
       onHost.map(({ Id }) => Id),
     ),
     docker.listNetworks({ abortSignal: AbortSignal.timeout(DOCKER_MS) }),
@@ -95,7 +95,7 @@ export async function readExposure(
     [connection.host.advertise, ...addresses].some((hostAddress) => sameAddress(hostAddress, address));
   const publishers = [...containers, ...own];
   const shielded = await readShielded(connection, run, publishers.filter(publishesOnLoopback), networks);
-  const withLabels = labelMarker(containers, all, labeledPortsOf);
+  const withLabels = labelMarker(containers, all, labeled);
   const published = new Map(
     publishers.map((container) => [
       container.Id,

@@ -5,7 +5,7 @@ import { hostsIn, type Message, msg, nameList, offering } from '../text/index.js
 import { allNodes } from '../topology/index.js';
 import { show } from '../topology/text.js';
 import type { Topology } from '../topology/types.js';
-import { canonicalAddress } from '../values/index.js';
+import { canonicalAddress, insideOf, isPrivateAddress } from '../values/index.js';
 import type { PlanBuilder } from './builder.js';
 import { agentsOf, peerAddresses } from './cluster/migration.js';
 import { type Draft, nodeWorkOf } from './draft.js';
@@ -85,6 +85,18 @@ function refusals({ rollOut, options, nodes, facts, steps }: Draft, skipped: Dra
   ];
 }
 
+/** Returns whether the labeled ports of other hosts admit a node only after their rules have changed. */
+function needsAdmission(
+  { networks = [] }: Topology,
+  { node, facts }: ReturnType<typeof nodeWorkOf>[number],
+): boolean {
+  const isInNetworks = insideOf(networks);
+  const sources = [node.advertise, node.wanAddress, ...Object.values(facts.sourceTowards)];
+  return (
+    node.labeledPorts !== undefined && sources.some((one) => !isPrivateAddress(one) && !isInNetworks(one))
+  );
+}
+
 /** Reports what a limit leaves out, and blocks changes that need those hosts. Runs after all steps are added. */
 export function limitIssues(builder: PlanBuilder, draft: Draft): void {
   const { topology, nodes, facts, options } = draft;
@@ -101,12 +113,18 @@ export function limitIssues(builder: PlanBuilder, draft: Draft): void {
   const joining = nodeWorkOf(draft).filter(({ need }) => need === 'run');
   const hasFirewalls = hasPeerRules(topology) && nodeWorkOf(draft).some((work) => work.facts.firewall.active);
   const hasGuards = topology.privatePorts !== undefined && topology.networks === undefined;
-  if (joining.length > 0 && (hasFirewalls || hasGuards))
+  const blocksGossip = hasFirewalls || hasGuards;
+  const shutOut = joining.flatMap((work) =>
+    blocksGossip || needsAdmission(topology, work) ? work.node.node : [],
+  );
+  if (shutOut.length > 0)
     builder.issue({
       severity: 'confirm',
       code: 'limit-firewalls',
-      scope: joining.map(({ node }) => node.node),
-      message: msg`The firewalls of the other clients are not changed, and may block gossip from ${nameList(joining.map(({ node }) => node.node))}`,
+      scope: shutOut,
+      message: blocksGossip
+        ? msg`The firewalls of the other clients are not changed, and may block gossip from ${nameList(shutOut)}`
+        : msg`The other clients are not changed, so the ports of their labeled containers stay closed to ${nameList(shutOut)}`,
       hint: offering(msg`Apply without a limit afterwards, or set networks in the document.`, 'networks'),
     });
 }

@@ -21,7 +21,8 @@ import type { Topology } from '../../../src/shared/topology/types.js';
 
 const NOW = 1_800_000_000;
 const PUBLIC_HOST = { hasPublicAddress: true, rules: [], hasFirewall: undefined };
-const WITH_REGISTRAR = { registerContainers: {} } as Pick<Topology, 'registerContainers'>;
+const CLUSTER = { id: '0a1b2c3d', workdir: '/opt/consul' };
+const WITH_REGISTRAR: Pick<Topology, 'registerContainers'> = { registerContainers: {} };
 
 function database(port: number, ageSeconds = 600, HostIp = '0.0.0.0'): Docker.ContainerInspectInfo {
   const Ports = { '5432/tcp': [{ HostIp, HostPort: String(port) }] };
@@ -42,7 +43,11 @@ describe('status', () => {
     topology = WITH_REGISTRAR,
   ) {
     const ports = publishedPortsOf(container).map(
-      labelMarker([container], sections(`now=${NOW}\n`), labeledPortsIn(topology)),
+      labelMarker(
+        [container],
+        sections(`now=${NOW}\nspared=22 51820\n`),
+        labeledPortsIn({ ...CLUSTER, ...topology }),
+      ),
     );
     const exposure = {
       host: PUBLIC_HOST,
@@ -63,7 +68,8 @@ describe('status', () => {
     expect(findings(database(5432, 600, '10.0.0.1'))).toEqual([]);
   });
 
-  it('only notes port 443, and any port without a registrar', () => {
+  it('only notes port 443, a port that the guard spares, and any port without a registrar', () => {
+    expect(findings(database(51_820))).toEqual([{ service: 'db', ports: ['51820'], muted: true }]);
     expect(findings(database(443))).toEqual([{ service: 'db', ports: ['443'], muted: true }]);
     expect(findings(database(5432), [], {})).toEqual([{ service: 'db', ports: ['5432'], muted: true }]);
   });

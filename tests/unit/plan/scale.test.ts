@@ -166,6 +166,21 @@ describe('a limit', () => {
     );
   });
 
+  it.each<[string, string, Partial<Topology>, string[]]>([
+    ['a public address', '192.0.2.9', {}, ['n9']],
+    ['a private address', '198.18.0.9', {}, []],
+    ['an address in networks', '192.0.2.9', { networks: [...NETWORKS, '192.0.2.0/24'] }, []],
+  ])('asks about labeled ports only if they shut out a new client with %s', (_, address, keys, scope) => {
+    const before = fleet(8, { firewall: 'leave', ...keys });
+    const grown = fleet(9, { firewall: 'leave', registerContainers: {}, ...keys });
+    const hosts = grown.hosts.map((one) =>
+      one.name === 'h9' ? { ...one, address, advertise: address } : one,
+    );
+    const document = { ...grown, hosts };
+    const { issues } = limited(document, { ...fleetFacts(document), ...deployed(before) }, ['h9']);
+    expect(issues.flatMap((one) => (one.code === 'limit-firewalls' ? one.scope : []))).toEqual(scope);
+  });
+
   it('is not needed for an unreachable client, which is named and blocks nothing', () => {
     const plan = planApply({ ...topology, logLimit: '10MB' }, unreachable(running, 'h6'));
     expect(changing(plan)).toEqual(['h1', 'h2', 'h3', 'h4', 'h5', 'h7', 'h8']);

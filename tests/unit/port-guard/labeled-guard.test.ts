@@ -1,6 +1,11 @@
 /** The steps that give a host with a registrar its guard, change it and remove it, and the guard in exports. */
 import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import type { InspectedHost } from '../../../src/main/capabilities/contract.js';
+import { labeledPortFacts } from '../../../src/main/capabilities/port-guard/labeled-facts.js';
+import { sections } from '../../../src/main/host/script-sections.js';
 import { guardFiles, guardLayout } from '../../../src/shared/capabilities/port-guard/desired/guard.js';
+import type { InspectedContainer } from '../../../src/shared/capabilities/registrar/labels/types.js';
 import type { LabeledRules } from '../../../src/shared/desired/labeled-ports.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import { exportTopology } from '../../../src/shared/export/index.js';
@@ -13,6 +18,7 @@ import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { container } from '../container-labels/container.js';
 import { onEach } from '../plan/moving.js';
 import { deployed, servers } from '../plan/six-hosts.js';
 
@@ -171,6 +177,71 @@ describe.each<[string, (facts: Facts) => Plan]>([
   });
 });
 
+describe('the containers of a host with a guard', () => {
+  const SITE = [container('site', { env: ['SERVICE_NAME=site'] })];
+  const RIVALS = [
+    {
+      ...container('old', { labels: { SERVICE_NAME: 'old' } }),
+      State: { Running: false },
+      HostConfig: { PortBindings: { '80/tcp': [{ HostIp: '', HostPort: '8080' }] } },
+    },
+    container('unlabeled'),
+  ];
+  const reading = (variables: boolean): Topology => ({ ...plain, registerContainers: { variables } });
+
+  /** @param named the guard's present list */
+  async function found(
+    topology: Topology,
+    all: readonly InspectedContainer[],
+    named: string,
+  ): Promise<Found> {
+    const engine = {
+      containers: async () => all.map(({ Id }) => ({ Id, Ports: [{ PublicPort: 8080 }] })),
+      container: async (id: string) => all.find(({ Id }) => Id === id),
+    };
+    const output = sections(`labeled=installed\nnamed_ports=${named}\n`);
+    const facts = await labeledPortFacts({ topology, engine } as unknown as InspectedHost, output);
+    const { installed: _, isSet: __, ...labeled } = facts ?? {};
+    return { rules: RULES, labeled };
+  }
+
+  const portIssues = ({ issues }: Plan): string[] =>
+    issues.flatMap(({ severity, code }) =>
+      /^(public|labeled)-ports-/.test(code) ? `${severity} ${code}` : [],
+    );
+
+  // biome-ignore format: one case per line
+  it.each<[string, Topology, InspectedContainer[], string, string[]]>([
+    ['block a plan that begins to read variables', reading(true), SITE, '', ['blocker public-ports-needed']],
+    ['need a confirmation for it with publicPorts', { ...reading(true), publicPorts: [] }, SITE, '', ['confirm labeled-ports-close']],
+    ['need one if a plan stops reading variables', reading(false), SITE, '8080/tcp', ['confirm labeled-ports-open']],
+    ['need nothing if variables stay on', reading(true), SITE, '8080/tcp', []],
+    ['need nothing if they stay off', reading(false), SITE, '', []],
+    ['need nothing for a port that an unlabeled one has taken', registering, RIVALS, '', []],
+  ])('%s', async (_, topology, all, named, issues) => {
+    expect(portIssues(planApply(topology, hosts(await found(topology, all, named))))).toEqual(issues);
+  });
+
+  it('need nothing while a registrar with the document’s settings releases a port', async () => {
+    const host = { registrar: { program: 'current' } } as Partial<ReachableFacts>;
+    const facts = hosts({ ...(await found(reading(false), SITE, '8080/tcp')), host });
+    expect(portIssues(planApply(reading(false), facts))).toEqual([]);
+  });
+
+  it.each<[string, InspectedContainer[], string, string[]]>([
+    ['no port that an unlabeled one has taken', RIVALS, '', []],
+    ['no port that is open', SITE, '', []],
+    ['a port that variables have closed', SITE, '8080/tcp', ['8080/tcp']],
+  ])('keep %s without the registrar', async (_, all, named, kept) => {
+    const removal = planApply(plain, hosts(await found(plain, all, named)));
+    expect(written(removal, 'kept_ports')).toEqual(kept);
+    for (const topology of [reading(true), reading(false)]) {
+      const destroy = planDestroy(topology, hosts(await found(topology, all, named)), {});
+      expect(written(destroy, 'kept_ports')).toEqual(kept);
+    }
+  });
+});
+
 it('opens a kept port that becomes public', () => {
   const facts = hosts({ rules: { ...RULES, kept: ['5432/tcp'] }, labeled: { published: DB } });
   expect(guardSteps(planApply({ ...plain, publicPorts: ['5432'] }, facts))).toEqual([false]);
@@ -189,3 +260,32 @@ it.each(['scripts', 'compose', 'ansible'] as const)(
     );
   },
 );
+
+it('an export spares port 22 and the port of each login', () => {
+  const logins = { docker01: { address: '192.0.2.1', user: 'root', port: 2222, uncertain: false } };
+  const files = exportTopology({ ...registering, version: 2 }, 'scripts', { logins });
+  expect(files.flatMap(({ content }) => content.match(/^spared_ports=.*/m) ?? [])).toEqual([
+    "spared_ports='22 2222'",
+    'spared_ports=22',
+    'spared_ports=22',
+  ]);
+});
+
+it('the playbook skips the guard on a host that cannot have it, unless the document asks for rules', () => {
+  const textOf = (keys: Partial<Topology>, name: RegExp): string =>
+    exportTopology({ ...registering, version: 2, ...keys }, 'ansible', {})
+      .flatMap(({ path, content }) => (name.test(path) ? content : []))
+      .join('');
+  expect(textOf({}, /\.ya?ml$/)).toContain('raftyard_guard_optional: true');
+  for (const keys of [{ privatePorts: ['5432'] }, { api: 'containers' as const }])
+    expect(textOf(keys, /\.ya?ml$/)).not.toContain('raftyard_guard_optional: true');
+  const plays: { tasks: { name: string; when?: string }[] }[] = parse(
+    textOf({}, /(^|\/)(site|playbook)\.ya?ml$/),
+  );
+  const guard = plays
+    .flatMap(({ tasks }) => tasks)
+    .find(({ name }) => name.startsWith('Block remote access'));
+  expect(guard?.when).toBe(
+    'raftyard_guard_script is defined and not (raftyard_guard_optional is defined and raftyard_guard_possible.rc != 0)',
+  );
+});

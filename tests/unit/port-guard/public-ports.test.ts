@@ -75,6 +75,7 @@ describe('a plan', () => {
   const BUSY = { published: [labeled('site', 80, 8080), labeled('db', 5432)] };
   const closing = (...publicPorts: string[]) => ({
     installed: { publicPorts, spared: [], admitted: [], bridges: [], api: false },
+    named: ['5432/tcp', '80/tcp', '8080/tcp'],
   });
 
   /** @param first the labeled ports of the first host @param others those of the other two */

@@ -2,9 +2,11 @@
 
 import type Docker from 'dockerode';
 import { LABELED_LISTS } from '../../../shared/capabilities/port-guard/desired/guard.js';
-import { labeledPorts } from '../../../shared/capabilities/registrar/labels/labeled-ports.js';
+import { heldPorts, labeledPorts } from '../../../shared/capabilities/registrar/labels/labeled-ports.js';
+import { networkOwner } from '../../../shared/capabilities/registrar/labels/ports.js';
 import type { InspectedContainer } from '../../../shared/capabilities/registrar/labels/types.js';
 import { cleanField } from '../../../shared/clean.js';
+import type { LabeledPort } from '../../../shared/desired/labeled-ports.js';
 import type { LabeledContainer, LabeledPortFacts } from '../../../shared/plan/capability-data/port-guard.js';
 import { registrarSettingsOf } from '../../../shared/topology/registrar-preview.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -27,7 +29,7 @@ ${Object.values(LABELED_LISTS)
   .join('\n')}
     lines guards_api "$(value_of guards_api)"
     if [ "$(cksum <"$script")" = "$(cat "$state_file.script" 2>/dev/null)" ] && labeled_is_set; then echo labeled=set; fi
-    if stored_ports; then lines named_ports "$parsed"; fi
+    if load_state || stored_ports; then echo "named_ports=$parsed"; elif [ "$(id -u)" = 0 ]; then echo named_ports=; fi
   else
     lines foreign_labeled "$(value_of labeled) $(value_of ${LABELED_LISTS.kept})"
   fi
@@ -53,26 +55,50 @@ const mayPublish = ({ State, Ports, HostConfig }: Docker.ContainerInfo): boolean
   (Ports ?? []).some(({ PublicPort }) => PublicPort !== undefined) ||
   HostConfig?.NetworkMode?.startsWith('container:') === true;
 
-/** Returns undefined if the containers cannot be read. @throws RaftyardError cancelled */
-async function publishedOn(topology: Topology, engine: Engine): Promise<LabeledContainer[] | undefined> {
+const without = (ports: readonly LabeledPort[], others: readonly LabeledPort[]): LabeledPort[] =>
+  ports.filter((one) => !others.some(({ port, protocol }) => port === one.port && protocol === one.protocol));
+
+/** Returns a function for the ports that a registrar with this setting names for a container. */
+function claimsAmong(all: readonly InspectedContainer[], variables: boolean) {
+  const portsOf = (container: InspectedContainer) =>
+    labeledPorts(container, all, variables ? {} : { labelsOnly: true });
+  // A stopped container loses its port to an unlabeled one.
+  const taken = all.flatMap((holder) => {
+    const labeled = all.filter((one) => networkOwner(one, all) === holder).flatMap(portsOf);
+    return without(heldPorts(holder), labeled);
+  });
+  return (container: InspectedContainer) => without(portsOf(container), taken);
+}
+
+/** Returns no key if the containers cannot be read. @throws RaftyardError cancelled */
+async function publishedOn(
+  topology: Topology,
+  engine: Engine,
+): Promise<Pick<LabeledPortFacts, 'published' | 'otherwise'>> {
   try {
     const listed = (await engine.containers()).filter(mayPublish);
     const inspected = await eachContainer(listed, ({ Id }) => engine.container(Id));
     // The engine's JSON has no undefined values, which dockerode's types allow.
     const all = inspected.filter((info) => info !== null) as readonly InspectedContainer[];
-    const options = registrarSettingsOf(topology).variables === false ? { labelsOnly: true as const } : {};
-    return all
-      .map((container) => ({
-        container: cleanField(nameOf(container), 100),
-        isRunning: container.State?.Running === true,
-        ports: labeledPorts(container, all, options),
-      }))
-      .filter(({ ports }) => ports.length > 0)
-      .sort((a, b) => a.container.localeCompare(b.container, 'en', { numeric: true }));
+    const containersWith = (portsOf: (container: InspectedContainer) => LabeledPort[]): LabeledContainer[] =>
+      all
+        .map((container) => ({
+          container: cleanField(nameOf(container), 100),
+          isRunning: container.State?.Running === true,
+          ports: portsOf(container),
+        }))
+        .filter(({ ports }) => ports.length > 0)
+        .sort((a, b) => a.container.localeCompare(b.container, 'en', { numeric: true }));
+    const variables = registrarSettingsOf(topology).variables !== false;
+    const published = containersWith(claimsAmong(all, variables));
+    const wanted = published.flatMap(({ ports }) => ports);
+    const withOtherSetting = claimsAmong(all, !variables);
+    const otherwise = containersWith((container) => without(withOtherSetting(container), wanted));
+    return { published, ...(otherwise.length > 0 && { otherwise }) };
   } catch (error) {
     // This passes on a cancellation.
     gapFrom(error);
-    return undefined;
+    return {};
   }
 }
 
@@ -83,11 +109,10 @@ export async function labeledPortFacts(
 ): Promise<LabeledPortFacts | undefined> {
   const installed = installedIn(all);
   if (topology.registerContainers === undefined && installed === undefined) return undefined;
-  const published = engine && (await publishedOn(topology, engine));
-  const named = listIn(all, 'named_ports', isHostPort);
+  const named = all.has('named_ports') ? listIn(all, 'named_ports', isHostPort) : undefined;
   return {
     isSet: all.get('labeled')?.includes('set') === true,
-    ...defined({ installed, published }),
-    ...(named.length > 0 && { named }),
+    ...defined({ installed, named }),
+    ...(engine && (await publishedOn(topology, engine))),
   };
 }

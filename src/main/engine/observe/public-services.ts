@@ -137,13 +137,11 @@ export async function readPublicServices(
   const services = listed.value.filter(({ port }) => port > 0);
   const { containers } = inspected.value;
   if (services.length + containers.length === 0) return complete([]);
-  const [labeledPortsOf] = hooks(MAIN_PARTS, 'health').flatMap(
-    ({ labeledPorts }) => labeledPorts?.(topology) ?? [],
-  );
+  const [labeled] = hooks(MAIN_PARTS, 'health').flatMap(({ labeledPorts }) => labeledPorts?.(topology) ?? []);
   const read = await observer.on(host, signal, (connection) =>
     readExposure(connection, scriptRunner(connection, readsAsRoot), {
       ...inspected.value,
-      labeledPortsOf,
+      labeled,
       services,
     }),
   );

@@ -28,10 +28,12 @@ export interface LabeledPortFacts {
   readonly installed?: LabeledRules & { readonly api: boolean };
   /** The rules of that script are in force, and the service has started with it. */
   readonly isSet: boolean;
-  /** The ports that the registrar last named to the guard, such as `5432/tcp`. */
+  /** The ports that the registrar last named to the guard, such as `5432/tcp`; absent if they could not be read. */
   readonly named?: readonly string[];
   /** The labeled containers that publish ports for their services, also stopped ones; absent if they could not be read. */
   readonly published?: readonly LabeledContainer[];
+  /** The ports that are labeled only with the other value of `variables`, which the host's registrar may have; absent if there are none. */
+  readonly otherwise?: readonly LabeledContainer[];
 }
 
 export interface LabeledContainer {

@@ -26,5 +26,11 @@ export const publicAmong = (sources: readonly string[]): string[] =>
 
 export function desiredLabeledPorts({ topology, host, found }: Placement): DesiredLabeledPorts {
   const { admitted, members } = clusterOf(topology);
-  return { bridge: bridgeOn(host, found), publicPorts: topology.publicPorts ?? [], admitted, members };
+  return {
+    bridge: bridgeOn(host, found),
+    publicPorts: topology.publicPorts ?? [],
+    loginPort: host.ssh.port,
+    admitted,
+    members,
+  };
 }

@@ -4,16 +4,18 @@ import type { DesiredNode } from '../../../desired/types.js';
 import { probeTask, type Task } from '../../../export/ansible/tasks.js';
 import { folder, octal } from '../../../export/nodes.js';
 import { literal } from '../../../export/yaml.js';
+import { SEARCH_PATH } from '../../../shell/quote.js';
 import { guardLayout } from '../desired/guard.js';
-import { guardFilesOf, needsGuard } from './files.js';
+import { CAN_GUARD, guardFilesOf, isGuardOptional, needsGuard, UNGUARDED } from './files.js';
 
-/** Returns a host's variables for {@link API_GUARD}; none without a guard. */
+/** Returns a host's variables for {@link GUARD_TASKS}; none without a guard. */
 export function guardVariables(node: DesiredNode): Record<string, unknown> {
   if (!needsGuard(node)) return {};
   const { script, unit } = guardLayout(node.clusterId, node.workdir);
   return {
     raftyard_guard_script: literal(script),
     raftyard_guard_unit: literal(unit),
+    ...(isGuardOptional(node) && { raftyard_guard_optional: true }),
     raftyard_guard_files: guardFilesOf(node).map(({ path, mode }) => ({
       src: literal(`${folder(node.host)}/${baseName(path)}`),
       dest: literal(path),
@@ -22,9 +24,11 @@ export function guardVariables(node: DesiredNode): Record<string, unknown> {
   };
 }
 
-export const API_GUARD: Task = {
+const CANNOT_GUARD = 'raftyard_guard_optional is defined and raftyard_guard_possible.rc != 0';
+
+const API_GUARD: Task = {
   name: 'Block remote access to the container API',
-  when: 'raftyard_guard_script is defined',
+  when: `raftyard_guard_script is defined and not (${CANNOT_GUARD})`,
   block: [
     {
       name: 'Copy the script and the systemd unit',
@@ -51,3 +55,18 @@ export const API_GUARD: Task = {
     },
   ],
 };
+
+export const GUARD_TASKS: readonly Task[] = [
+  probeTask(
+    'Check for systemd and a packet filter',
+    ['/bin/sh', '-c', `${SEARCH_PATH}; ${CAN_GUARD}`],
+    'raftyard_guard_possible',
+    { when: 'raftyard_guard_optional is defined' },
+  ),
+  {
+    name: 'Report that labeled ports stay open',
+    'ansible.builtin.debug': { msg: UNGUARDED },
+    when: CANNOT_GUARD,
+  },
+  API_GUARD,
+];

@@ -41,10 +41,10 @@ export function guardFilesOf({
     bridge,
     api: containerApi !== undefined,
     private: rules,
-    // The guard itself finds the ports of sshd and of the host's tunnels.
     labeled: labeledPorts && {
       publicPorts: labeledPorts.publicPorts,
-      spared: [],
+      // The guard leaves the port of a program alone only once that listens, and at boot it precedes sshd.
+      spared: [...new Set([22, labeledPorts.loginPort])].map(String),
       admitted: publicAmong(labeledPorts.admitted),
       bridges: [],
     },
@@ -102,6 +102,15 @@ const introduction = (node: DesiredNode): string[] => [
 
 export const needsGuard = ({ containerApi, privatePorts, labeledPorts }: DesiredNode): boolean =>
   (containerApi ?? privatePorts ?? labeledPorts) !== undefined;
+
+/** Returns whether the document has not asked for rules, so that a host that cannot have them still gets its agent. */
+export const isGuardOptional = ({ containerApi, privatePorts }: DesiredNode): boolean =>
+  (containerApi ?? privatePorts) === undefined;
+
+export const CAN_GUARD = `${HAS_SYSTEMD} && { nft list tables || iptables -w -t mangle -S; } >/dev/null 2>&1`;
+
+export const UNGUARDED =
+  'Without systemd and a packet filter, the ports of labeled containers stay open to the internet.';
 
 const AT_RELOAD = `With Linux 5.12 and nftables 0.9.9 or later, the rule survives a reload of the firewall, unless nftables.conf is a saved ruleset. Otherwise the service restores it within ${WATCH_SECONDS} seconds. 在 Linux 5.12 和 nftables 0.9.9 及以上版本中，该规则不受防火墙重新加载的影响（nftables.conf 为导出的完整规则集时除外）；其他情况下，服务会在 ${WATCH_SECONDS} 秒内恢复规则。`;
 
@@ -163,14 +172,10 @@ export function guardSetup(node: DesiredNode): SetupPart {
     commandLine(['systemctl', 'enable', '-q', unit]),
     `if [ "$changed" = no ]; then systemctl start ${unit}; else systemctl restart ${unit}; fi`,
   ];
-  // The document has not asked for rules, so a host that cannot have them still gets its agent.
-  const isOptional = (node.containerApi ?? node.privatePorts) === undefined;
-  const canGuard = `${HAS_SYSTEMD} && { nft list tables || iptables -w -t mangle -S; } >/dev/null 2>&1`;
-  const otherwise =
-    "  say 'Without systemd and a packet filter, the ports of labeled containers stay open to the internet.'";
+  const otherwise = `  ${commandLine(['say', UNGUARDED])}`;
   return {
     ufw: openCommands('ufw', containerRules(node, 'ufw')).map(commandLine),
-    start: isOptional ? [`if ${canGuard}; then`, ...start, 'else', otherwise, 'fi'] : start,
+    start: isGuardOptional(node) ? [`if ${CAN_GUARD}; then`, ...start, 'else', otherwise, 'fi'] : start,
     readme: () => [
       ...introduction(node),
       'Step 1 installs a service whose rule drops connections from other machines. 第 1 步会安装一个服务，其规则会拦截其他机器的连接。',

@@ -2,7 +2,7 @@
 
 import { msg } from '../../../text/message.js';
 import type { ExportPart } from '../../contract/export.js';
-import { API_GUARD, guardVariables } from './ansible.js';
+import { GUARD_TASKS, guardVariables } from './ansible.js';
 import {
   containerApiFiles,
   containerApiNotes,
@@ -26,7 +26,7 @@ export const portGuardExport: ExportPart = {
     readme: containerApiNotes,
     variables: guardVariables,
     ufwRules: (node) => containerRules(node, 'ufw'),
-    tasks: [API_GUARD],
+    tasks: GUARD_TASKS,
     plays: null,
   },
 };

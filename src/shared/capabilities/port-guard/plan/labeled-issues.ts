@@ -1,12 +1,15 @@
 /** Issues about the ports in use that a plan closes or opens to the internet, for all hosts together. Pure. */
 
+import type { LabeledPort } from '../../../desired/labeled-ports.js';
 import { groupBy } from '../../../group-by.js';
+import type { LabeledContainer } from '../../../plan/capability-data/port-guard.js';
 import type { Draft } from '../../../plan/draft.js';
+import type { ReachableFacts } from '../../../plan/facts.js';
 import type { PlanIssue, PortInUse } from '../../../plan/types.js';
 import { joinReasons, type Message, msg, nameList } from '../../../text/index.js';
 import { coversPort, portEntries, subtractPorts } from '../../../values/index.js';
 import type { PlannedHost } from '../../contract/plan.js';
-import { closesPort, labeledOn, lastLabeledRules } from './labeled-rules.js';
+import { closesPort, isListed, labeledOn, lastLabeledRules } from './labeled-rules.js';
 import { installedOn } from './private-rules.js';
 
 /** A labeled container's port whose reach changes. */
@@ -18,14 +21,19 @@ interface Use {
 
 interface HostChange {
   readonly host: string;
-  /** The host has closed no labeled port before. */
-  readonly isFirst: boolean;
+  /** Ports close for another reason than an edit of `publicPorts`: the host closes its first ones, or more containers count as labeled. */
+  readonly isUnforeseen: boolean;
   /** It closes ports that were open, and its containers could not be read. */
   readonly closesUnknown: boolean;
   readonly wasPublic: readonly string[];
   readonly closing: readonly Use[];
   readonly opening: readonly Use[];
+  /** These open because their containers no longer count as labeled. */
+  readonly unlabeled: readonly Use[];
 }
+
+const keepsRegistrar = ({ registrar }: ReachableFacts): boolean =>
+  registrar !== undefined && (registrar.running ?? registrar.runningProblem) === undefined;
 
 /** Returns nothing for a host that will close no labeled ports. */
 function changeOn(input: PlannedHost): HostChange[] {
@@ -33,25 +41,39 @@ function changeOn(input: PlannedHost): HostChange[] {
   const [before, after] = [labeledOn(facts), lastLabeledRules(input)];
   if (after === undefined) return [];
   const { host } = node;
-  const published = facts.containerApi?.labeled?.published;
+  const { published, otherwise = [] } = facts.containerApi?.labeled ?? {};
   // A private port has issues of its own.
   const privatePorts = [...(node.privatePorts?.ports ?? []), ...(installedOn(facts)?.ports ?? [])];
-  const uses = (published ?? [])
-    .flatMap(({ container, ports }) =>
-      [...new Set(ports.map(({ port }) => port))].map((port) => ({ host, container, port })),
-    )
-    .filter(({ port }) => !coversPort(privatePorts, port));
+  const usesOf = (containers: readonly LabeledContainer[] = [], changes: (one: LabeledPort) => boolean) =>
+    containers
+      .flatMap(({ container, ports }) =>
+        [...new Set(ports.filter(changes).map(({ port }) => port))].map((port) => ({
+          host,
+          container,
+          port,
+        })),
+      )
+      .filter(({ port }) => !coversPort(privatePorts, port));
+  // A registrar that stays has the document's settings, and changes the guard's list with or without this plan.
+  const changesList = !keepsRegistrar(facts);
+  const joinsList = (one: LabeledPort): boolean => changesList && isListed(facts, one) !== true;
+  const mayBeClosed = (one: LabeledPort): boolean =>
+    closesPort(before, one.port) && isListed(facts, one) !== false;
+  const closes = (one: LabeledPort): boolean =>
+    closesPort(after, one.port) && (!closesPort(before, one.port) || joinsList(one));
   const isFirst = before === undefined || before.kept !== undefined;
   const wasPublic = before?.publicPorts ?? [];
-  const closesAny = isFirst || subtractPorts(wasPublic, after.publicPorts).length > 0;
+  const closesAny = isFirst || changesList || subtractPorts(wasPublic, after.publicPorts).length > 0;
+  const closing = usesOf(published, closes);
   return [
     {
       host,
-      isFirst,
+      isUnforeseen: isFirst || closing.some(({ port }) => closesPort(before, port)),
       closesUnknown: closesAny && published === undefined,
       wasPublic,
-      closing: uses.filter(({ port }) => closesPort(after, port) && !closesPort(before, port)),
-      opening: uses.filter(({ port }) => closesPort(before, port) && !closesPort(after, port)),
+      closing,
+      opening: usesOf(published, (one) => mayBeClosed(one) && !closesPort(after, one.port)),
+      unlabeled: changesList ? usesOf(otherwise, mayBeClosed) : [],
     },
   ];
 }
@@ -120,7 +142,7 @@ function closingIssue(
       ports,
     };
   // Whoever wrote the list may not have known this host's containers.
-  const needsConsent = affected.some(({ isFirst }) => isFirst);
+  const needsConsent = affected.some(({ isUnforeseen }) => isUnforeseen);
   return {
     severity: needsConsent ? 'confirm' : 'warning',
     code: 'labeled-ports-close',
@@ -132,14 +154,18 @@ function closingIssue(
 }
 
 function openingIssue(changes: readonly HostChange[]): PlanIssue | undefined {
-  const uses = changes.flatMap(({ opening }) => opening);
+  const unlabeled = changes.flatMap((change) => change.unlabeled);
+  const uses = [...changes.flatMap(({ opening }) => opening), ...unlabeled];
   if (uses.length === 0) return undefined;
   return {
     severity: 'confirm',
     code: 'labeled-ports-open',
     scope: scopeOf(uses),
     message: msg`These ports of labeled containers open to the internet: ${usersText(uses)}`,
-    hint: msg`To prevent that, leave them out of publicPorts.`,
+    hint:
+      unlabeled.length === 0
+        ? msg`To prevent that, leave them out of publicPorts.`
+        : msg`To prevent that, leave them out of publicPorts, and replace the containers’ SERVICE_ variables with labels first.`,
   };
 }
 

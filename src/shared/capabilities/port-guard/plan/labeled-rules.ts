@@ -1,6 +1,6 @@
 /** The rules of a host's labeled ports: those that the document asks for, and those that apply while a plan runs. Pure. */
 
-import type { LabeledRules } from '../../../desired/labeled-ports.js';
+import type { LabeledPort, LabeledRules } from '../../../desired/labeled-ports.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import { WEB_PORTS } from '../../../topology/public-ports.js';
 import { canonicalAddress, coversPort, isGuestInterface } from '../../../values/index.js';
@@ -25,6 +25,10 @@ export const closesPort = (rules: LabeledRules | undefined, port: number): boole
   rules !== undefined &&
   !coversPort([...WEB_PORTS, ...rules.publicPorts, ...rules.spared], port) &&
   (rules.kept?.some((one) => one.startsWith(`${port}/`)) ?? true);
+
+/** Returns whether a port is in the list that the host's guard has now; undefined if that could not be read. */
+export const isListed = (facts: ReachableFacts, port: LabeledPort): boolean | undefined =>
+  (labeledOn(facts)?.kept ?? facts.containerApi?.labeled?.named)?.includes(hostPortText(port));
 
 /** Returns the rules that the document asks for; undefined if it has no registrar, or the host cannot have them. */
 export function lastLabeledRules(input: PlannedHost): LabeledRules | undefined {
@@ -56,11 +60,14 @@ export function firstLabeledRules({ facts, membership }: PlannedHost, last: Labe
 
 /** Returns the closed ports that labeled containers still publish, each with its container; undefined if they could not be read. Private ports are left to their own rules. */
 export function closedInUse({ node: { publicPorts = [] }, facts }: OnHost) {
-  const isClosed = (port: number): boolean =>
-    closesPort(labeledOn(facts), port) &&
-    !coversPort([...publicPorts, ...(installedOn(facts)?.ports ?? [])], port);
-  return facts.containerApi?.labeled?.published?.flatMap(({ container, ports }) =>
-    ports.filter(({ port }) => isClosed(port)).map((one) => ({ container, port: hostPortText(one) })),
+  const { published, otherwise = [] } = facts.containerApi?.labeled ?? {};
+  if (published === undefined) return undefined;
+  const isClosed = (one: LabeledPort): boolean =>
+    isListed(facts, one) !== false &&
+    closesPort(labeledOn(facts), one.port) &&
+    !coversPort([...publicPorts, ...(installedOn(facts)?.ports ?? [])], one.port);
+  return [...published, ...otherwise].flatMap(({ container, ports }) =>
+    ports.filter(isClosed).map((one) => ({ container, port: hostPortText(one) })),
   );
 }
 
