@@ -170,6 +170,7 @@ describe.each<[string, (facts: Facts) => Plan]>([
     ['keeps a port in use closed', { labeled: { published: DB } }, [true], ['5432/tcp'], ['warning private-kept']],
     ['keeps all closed if the containers are unknown', { labeled: { named: ['6379/tcp'] } }, [true], ['6379/tcp'], ['warning private-kept']],
     ['changes nothing the second time', { rules: { ...RULES, kept: ['5432/tcp'] }, labeled: { published: DB } }, [], [], ['warning private-kept']],
+    ['keeps no port that the guard has released since', { rules: { ...RULES, kept: ['5432/tcp'] }, labeled: { published: DB, named: [] } }, [false], [], []],
     ['names the ports that open on a host without a public address', { labeled: { published: DB }, isPublic: false }, [false], [], ['warning labeled-released']],
   ])('%s', (_, found, steps, kept, issues) => {
     const plan = planOn(hosts({ rules: RULES, ...found }));

@@ -28,7 +28,7 @@ export const closesPort = (rules: LabeledRules | undefined, port: number): boole
 
 /** Returns whether a port is in the list that the host's guard has now; undefined if that could not be read. */
 export const isListed = (facts: ReachableFacts, port: LabeledPort): boolean | undefined =>
-  (labeledOn(facts)?.kept ?? facts.containerApi?.labeled?.named)?.includes(hostPortText(port));
+  (facts.containerApi?.labeled?.named ?? labeledOn(facts)?.kept)?.includes(hostPortText(port));
 
 /** Returns the rules that the document asks for; undefined if it has no registrar, or the host cannot have them. */
 export function lastLabeledRules(input: PlannedHost): LabeledRules | undefined {
