@@ -62,8 +62,11 @@ describe('status', () => {
     expect(findings(database(5432))).toEqual([{ service: 'db', ports: [], unclosed: ['5432'], muted: true }]);
   });
 
-  it('says nothing while a container starts, about a public port, or about a private address', () => {
-    expect(findings(database(5432, 2))).toEqual([]);
+  it('only notes an open port while its container starts', () => {
+    expect(findings(database(5432, 2))).toEqual([{ service: 'db', ports: ['5432'], muted: true }]);
+  });
+
+  it('says nothing about a public port, or about a private address', () => {
     expect(findings(database(5432), ['5000-6000'])).toEqual([]);
     expect(findings(database(5432, 600, '10.0.0.1'))).toEqual([]);
   });

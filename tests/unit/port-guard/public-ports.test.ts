@@ -151,7 +151,7 @@ describe('a plan', () => {
   });
 
   it.each([
-    ['', '[8080]', 'Keep port 8080 open to the internet'],
+    ['', '[8080]', 'Close labeled ports to the internet, except 8080'],
     ['[]', '[8080]', 'Open port 8080 to the internet'],
     ['[7000-7099]', '[7000-7009, 80]', 'Close port 7010-7099 to the internet'],
     ['[8080]', '[9090]', 'Open port 9090 to the internet, and close 8080'],

@@ -85,8 +85,8 @@ export function openIn(
     })),
   ].map((one) => ({ ...one, found: one.sockets?.map((some) => reachOf(some, exposure.host, NO_MEMBERS)) }));
   const open = all.flatMap(({ service, sockets = [], found = [] }, index): PublicService[] => {
-    const labeled = sockets.flat().flatMap((one) => (one.labeled === undefined ? [] : one.port));
-    // The document opens a public port on purpose, and a labeled one is closed or else a problem.
+    const labeled = sockets.flat().flatMap((one) => (one.labeled === 'running' ? one.port : []));
+    // The document opens a public port on purpose, and a labeled one is a problem once the guard has had time to close it.
     const isWorthNoting = (port: number): boolean =>
       !coversPort(publicPorts, port) && (!labeled.includes(port) || coversPort(WEB_PORTS, port));
     const entrances = found.flatMap((one) => (one?.reach === 'internet' ? one : []));

@@ -27,7 +27,7 @@ export function publicPortsText(
   const [opened, closed] = [subtractPorts(has, had), subtractPorts(had, has)];
   const opensUsedPort = issues.some(({ code }) => code === 'labeled-ports-open');
   if (opened.length > 0 && before.publicPorts === undefined && !opensUsedPort)
-    return msg`Keep port ${firstOf(opened)} open to the internet`;
+    return msg`Close labeled ports to the internet, except ${firstOf(opened)}`;
   if (opened.length > 0 && closed.length > 0)
     return msg`Open port ${firstOf(opened)} to the internet, and close ${firstOf(closed)}`;
   if (opened.length > 0) return msg`Open port ${firstOf(opened)} to the internet`;
