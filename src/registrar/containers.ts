@@ -38,11 +38,14 @@ const summaryOf = ({ Names, State, Status = '', Ports }: ListedContainer): strin
 export class Containers {
   readonly #entries = new Map<string, Entry>();
   readonly #waiting = new Set<Alarm>();
+  /** IDs of containers that no longer run, and may or may not exist, because their last inspection failed. */
+  readonly #unread = new Set<string>();
   #inspections = 0;
 
   /**
    * @param onChange called when the view may have changed; `isUrgent` if a service may have to be withdrawn
-   * @param onInspected gets every inspection, also of a container that is not running; undefined if it no longer exists
+   * @param onInspected gets every inspection, also of a container that is not running; undefined if it no longer exists, or
+   * neither runs nor can be inspected
    */
   constructor(
     private readonly engine: Pick<Engine, 'list' | 'inspect'>,
@@ -74,6 +77,7 @@ export class Containers {
 
   /** Each container is inspected on its own: the engine can hang on one while it answers for the others. */
   async #inspect(id: string, entry: Entry): Promise<void> {
+    this.#unread.delete(id);
     entry.isOutdated = true;
     if (entry.isInspecting) return;
     entry.isInspecting = true;
@@ -109,11 +113,28 @@ export class Containers {
     for (const id of new Set([...listed.keys(), ...this.#entries.keys()])) {
       const entry = this.#entry(id);
       const summary = listed.get(id);
-      if (summary === undefined && entry.error !== undefined && !entry.isInspecting) this.#entries.delete(id);
+      if (summary === undefined && entry.error !== undefined && !entry.isInspecting) this.#forget(id);
       else if (summary === undefined || summary !== entry.summary || entry.error !== undefined) {
         entry.summary = summary;
         void this.#inspect(id, entry);
       }
+    }
+    for (const id of this.#unread) void this.#inspectUnread(id);
+  }
+
+  #forget(id: string): void {
+    this.#entries.delete(id);
+    this.#unread.add(id);
+    this.onInspected(id, undefined);
+  }
+
+  /** A stopped container has no service, but it keeps its claim to a port. */
+  async #inspectUnread(id: string): Promise<void> {
+    try {
+      const inspected = await this.engine.inspect(id);
+      if (this.#unread.delete(id)) this.onInspected(id, inspected);
+    } catch {
+      // The next listing tries again.
     }
   }
 

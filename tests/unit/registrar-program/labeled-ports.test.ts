@@ -2,7 +2,9 @@
 import { execFileSync } from 'node:child_process';
 import { closeSync, constants, openSync, readSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { Containers } from '../../../src/registrar/containers.js';
 import { PortClaims, RELEASE_MS } from '../../../src/registrar/port-claims.js';
 import { PortReporter } from '../../../src/registrar/port-reporter.js';
 import { GUARD_PIPE } from '../../../src/shared/capabilities/registrar/labels/labeled-ports.js';
@@ -104,6 +106,39 @@ describe.skipIf(process.platform === 'win32')('the guard', () => {
     reporter.onDisconnected();
     reporter.report();
     expect(read()).toBe('');
+  });
+
+  it.each([
+    ['the port of a removed container’s successor', unlabeled, [db()]],
+    ['the port of a stopped container', undefined, [stopped(db())]],
+  ])('gets %s although inspections have failed', async (_, first, later) => {
+    const { startGuard, startRegistrar } = onHost();
+    const [read, reporter] = [startGuard(), startRegistrar()];
+    let all: InspectedContainer[] = first === undefined ? [] : [first];
+    let isBusy = false;
+    const containers = new Containers(
+      {
+        list: async () => all.filter(({ State }) => State?.Running).map(({ Id }) => ({ Id })),
+        inspect: async (id) => {
+          if (isBusy) throw new Error('timeout');
+          return all.find(({ Id }) => Id === id);
+        },
+      },
+      () => {},
+      (id, inspected) => reporter.onInspected(id, inspected),
+    );
+    const list = () => containers.list().then(() => setImmediate());
+    await list();
+    await reporter.onConnected();
+    isBusy = true;
+    containers.onEvent({ Action: 'die', Actor: { ID: (first ?? db()).Id }, time: 1 });
+    await containers.settled(1000);
+    all = [];
+    await list();
+    expect(read()).toBe('ports  end\n');
+    [all, isBusy] = [later, false];
+    await list();
+    expect(read()).toBe('ports 5432/tcp end\n');
   });
 
   it('gets the list whenever it starts, with the ports of the registrar’s last run', async () => {
