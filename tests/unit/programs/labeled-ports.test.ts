@@ -1,4 +1,6 @@
 /** The decisions of the guard's program about labeled ports, and what the probe reads from its rules. */
+import { lstatSync, mkdirSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { parseLabeledPorts } from '../../../src/main/probes/private-ports.js';
 import { guardFiles, guardLayout } from '../../../src/shared/capabilities/port-guard/desired/guard.js';
@@ -25,7 +27,8 @@ const NFT = `case $* in
   delete*) rm /run/nft ;;
 esac`;
 
-const tables = (file: string): string => `case $4:$5 in
+const tables = (file: string): string => `[ $3 != nat ] || exec cat ${file}-nat
+case $4:$5 in
   -S:) cat ${file}.jump ${file}; true ;;
   -S:raftyard_labeled*) [ -e ${file} ] ;;
   -C:*) grep -qs -e "-A $5 " ${file}.jump ;;
@@ -37,6 +40,9 @@ esac`;
 const socket = (protocol: string, local: string, program?: string): string =>
   `${protocol} LISTEN 0 128 ${local} *:* ${program === undefined ? '' : `users:(("${program}",pid=7,fd=3))`}\n`;
 
+const translation = (chain: string, port: number): string =>
+  `-A ${chain} -p tcp -m tcp --dport ${port} -j DNAT --to-destination 172.18.0.2:80\n`;
+
 function hostWith(shell: Shell, stored: string, stubs: Record<string, string | null> = {}) {
   const host = new StubbedHost(shell);
   const install = (labeled: LabeledRules | undefined): void =>
@@ -47,6 +53,7 @@ function hostWith(shell: Shell, stored: string, stubs: Record<string, string | n
   host.stub({
     nft: NFT,
     ss: 'cat /run/sockets',
+    systemctl: '',
     iptables: tables('/run/v4'),
     ip6tables: tables('/run/v6'),
     'iptables-restore': 'grep ^-A >/run/v4 || rm /run/v4',
@@ -131,6 +138,64 @@ describe.each(POSIX_SHELLS)('under %s, the labeled ports', (shell) => {
   ])('%s', async (_, ss, expected) => {
     const { run, closed } = hostWith(shell, '5432/tcp', { ss });
     expect([await run(), closed()]).toEqual([0, expected]);
+  });
+
+  it('yield to dockerd and Swarm’s ingress, but not where dockerd stands in for a container’s proxy', async () => {
+    const ports = [2377, 5432, 5433, 6379, 9090];
+    const { host, run, closed } = hostWith(shell, `${ports.join('/tcp ')}/tcp 9091/tcp`);
+    host.write('/run/sockets', ports.map((port) => socket('tcp', `*:${port}`, 'dockerd')).join(''));
+    // Docker's rules are unknown so far.
+    await run();
+    expect(closed()).toBe('2377/tcp 5432/tcp 5433/tcp 6379/tcp 9090/tcp 9091/tcp');
+    const ofContainers = [5432, 6379].map((port) => translation('DOCKER ! -i docker0', port));
+    const ofIngress = [6379, 9090, 9091].map((port) => translation('DOCKER-INGRESS', port));
+    host.write('/run/v4-nat', ['-N DOCKER\n', ...ofContainers, ...ofIngress].join(''));
+    host.write('/run/v6-nat', translation('DOCKER', 5433));
+    rmSync(host.path(STATE));
+    expect([await run(), await run('--check')]).toEqual([0, 0]);
+    expect(closed()).toBe('5432/tcp 5433/tcp 6379/tcp 9091/tcp');
+    expect(host.read('/run/nft')).toContain('proto-dst { 2377, 5432, 5433, 6379, 9091 }');
+  });
+
+  it('that are kept without a registrar are released for good after ten minutes in which nothing listens', async () => {
+    // Each look at the sockets is one round, because a port is vacant. 5432 has two gaps of 100 rounds, and 9091 is vacant from round 100.
+    const ss = `echo >>/run/looks; looks=$(wc -l </run/looks)
+      [ $looks != 100 ] || echo '${socket('tcp', '*:5432', 'docker-proxy')}'
+      [ $looks -ge 100 ] || echo '${socket('tcp', '*:9091', 'docker-proxy')}'
+      [ $looks != 150 ] || cp ${STORED} /run/before`;
+    const { host, install, run, closed, watch } = hostWith(shell, '', {
+      ss: `[ $1 = -lntu ] || exit 0\n${ss}`,
+    });
+    const kept = ['5432/tcp', '9090/tcp', '9091/tcp'];
+    install({ ...RULES, kept });
+    await run();
+    await watch(`202) await '[ $(wc -l </run/looks) -ge 200 ]'; exit 1 ;;`);
+    expect(host.read('/run/before')).toContain(`ports ${kept.join(' ')} end`);
+    expect([await run('--check'), closed()]).toEqual([0, '5432/tcp 9091/tcp']);
+    expect(host.read('/run/nft')).not.toContain('9090');
+    for (const lostInReboot of [STATE, '/run/nft']) rmSync(host.path(lostInReboot));
+    expect([await run(), closed()]).toEqual([0, '5432/tcp 9091/tcp']);
+    install({ ...RULES, kept: ['9090/tcp'] });
+    expect([await run(), closed()]).toEqual([0, '9090/tcp']);
+  }, 90_000);
+
+  it('that are kept stay closed while Docker is down', async () => {
+    const { install, run, closed, watch } = hostWith(shell, '', { systemctl: 'echo >>/run/asked; exit 3' });
+    install({ ...RULES, kept: ['5432/tcp'] });
+    await run();
+    const { calls } = await watch(`160) await '[ -e /run/asked ]'; sleep 1; exit 1 ;;`);
+    expect([closed(), calls.filter((call) => call.startsWith('systemctl')).length]).toEqual(['5432/tcp', 1]);
+  }, 90_000);
+
+  it('get a pipe in place of a link to a directory, which stays empty', async () => {
+    const { host, run, watch } = hostWith(shell, '5432/tcp');
+    await run();
+    for (const folder of ['/etc/other', dirname(LAYOUT.pipe)])
+      mkdirSync(host.path(folder), { recursive: true });
+    symlinkSync(host.path('/etc/other'), host.path(LAYOUT.pipe));
+    await watch('1) exit 1 ;;');
+    expect(readdirSync(host.path('/etc/other'))).toEqual([]);
+    expect(lstatSync(host.path(LAYOUT.pipe)).mode.toString(8)).toBe('10600');
   });
 
   it('follow the registrar, but only if it sends nothing but ports', async () => {

@@ -5,7 +5,7 @@
 ##   labeled_bridges                         Docker's bridges that have a name of their own
 ## These change while the guard runs:
 ##   wanted   the ports that the registrar has named, such as 5432/tcp
-##   taken    those of them on which a program of the host listens
+##   taken    those of them on which a program of the host listens, and also swarm:9090/tcp for a port of Swarm's ingress
 : "${labeled:?}" "${web_ports:?}" "${public_ports?}" "${spared_ports?}" "${private_networks:?}" "${labeled_admitted?}"
 : "${labeled_bridges?}" "${openings?}"
 
@@ -13,7 +13,7 @@ wanted='' taken=''
 
 ## Docker translates most packets for a published port, which then pass forward. Its proxy relays the others: those of IPv6 for a container
 ## without it, and all of them after a firewall has flushed Docker's rules. Only the chain input can affect a program of the host, so it
-## leaves out the ports that are taken.
+## leaves out the ports that are taken. Swarm's ingress is translated too, so both chains leave out its ports.
 ##
 ##   translated ──▶ forward ──▶ sources ──▶ drop
 ##                                 ▲
@@ -37,6 +37,7 @@ closed_numbers() {
   for port in $wanted; do
     if [ "${port#*/}" != "$2" ] || stays_open "${port%/*}"; then continue; fi
     if [ "$1" = input ] && is_among "$port" "$taken"; then continue; fi
+    if is_among "swarm:$port" "$taken"; then continue; fi
     numbers=$numbers${numbers:+$3}${port%/*}
   done
 }

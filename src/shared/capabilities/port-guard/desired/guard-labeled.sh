@@ -30,13 +30,30 @@ wanted_sockets() {
   exec ss "$1" "$filter"
 }
 
-## Prints the ports that other machines could reach, and that are not Docker's.
+nat_rules() { "$1" -w -t nat -S 2>/dev/null; }
+
+## Prints the ports that other machines could reach, and that no container publishes. A port of Swarm's ingress also gets "swarm:PORT".
+## dockerd listens for itself, for the ingress, and for containers if it has no proxy. Only its rules tell which, so without them the port
+## counts as a container's. The registrar cannot tell, because it may start after the container.
 ports_of_programs() {
   owners=$(wanted_sockets -lntup) || return 1
-  printf '%s\n' "$owners" | awk '$1 ~ /^(tcp|udp)$/ && $5 !~ /^\[?(::ffff:)?127\.|^\[?::1\]?:[0-9]+$/ && !/"(docker-proxy|dockerd)"/ {
-    sub(/.*:/, "", $5)
-    printf "%s/%s ", $5, $1
-  }'
+  {
+    case $owners in *'"dockerd"'*) each_family nat_rules ;; esac
+    printf '%s\n' "$owners"
+  } | awk '
+    $1 == "-N" && $2 == "DOCKER" { has_rules = 1 }
+    $1 == "-A" && / -j DNAT / {
+      for (i = 3; i < NF; i++) option[$i] = $(i + 1)
+      translates[$2, option["--dport"] "/" option["-p"]] = 1
+    }
+    $1 ~ /^(tcp|udp)$/ && $5 !~ /^\[?(::ffff:)?127\.|^\[?::1\]?:[0-9]+$/ && !/"docker-proxy"/ {
+      of_dockerd = /"dockerd"/
+      sub(/.*:/, "", $5)
+      port = $5 "/" $1
+      if (of_dockerd && (!has_rules || translates["DOCKER", port])) next
+      printf "%s ", port
+      if (of_dockerd && translates["DOCKER-INGRESS", port]) printf "swarm:%s ", port
+    }'
 }
 
 ## Sets $taken. If the sockets cannot be read, any port may be a program's.
@@ -48,27 +65,35 @@ find_taken() {
   [ -n "$before" ] || return 0
   after=$(ports_of_programs) || after=$wanted
   for port in $wanted; do
-    if is_among "$port" "$before" && is_among "$port" "$after"; then taken=$taken${taken:+ }$port; fi
+    for word in "$port" "swarm:$port"; do
+      if is_among "$word" "$before" && is_among "$word" "$after"; then taken=$taken${taken:+ }$word; fi
+    done
   done
 }
 
-## Sets $wanted and $taken. Fails if the state is missing, as after a reboot, or is not that of the kept ports.
+## Sets $record to the first line of both files. It names the kept ports too, so that it can say which of them are released.
+make_record() { record="ports $wanted end${kept_ports:+ of $kept_ports}"; }
+
+## parse_record LINE: sets $parsed. Fails if the line is not that of the kept ports.
+parse_record() { parse_ports "${1%% of *}" && { [ -z "$kept_ports" ] || [ "${1#* of }" = "$kept_ports" ]; }; }
+
+## Sets $wanted and $taken. Fails if the state is missing, as after a reboot.
 load_state() {
-  { read -r line && read -r taken; } 2>/dev/null <"$state_file" && parse_ports "$line" || return 1
+  { read -r line && read -r taken; } 2>/dev/null <"$state_file" && parse_record "$line" || return 1
   wanted=$parsed
-  [ -z "$kept_ports" ] || [ "$wanted" = "$kept_ports" ]
 }
 
-save_state() { printf 'ports %s end\n%s\n' "$wanted" "$taken" 1<>"$state_file"; }
+save_state() { make_record && printf '%s\n' "$record" "$taken" 1<>"$state_file"; }
 
 ## Sets $parsed to the ports from before the reboot.
-stored_ports() { read -r line 2>/dev/null <"$ports_file" && parse_ports "$line"; }
+stored_ports() { read -r line 2>/dev/null <"$ports_file" && parse_record "$line"; }
 
 ## On a full disk, the file is overwritten in place, which needs no new block. Only its first line counts.
 store_ports() {
-  if stored_ports && [ "$parsed" = "$wanted" ]; then return 0; fi
-  write_file "$ports_file" echo "ports $wanted end" 2>/dev/null ||
-    { echo "ports $wanted end" 1<>"$ports_file" && flush "$ports_file"; } || warn "Cannot write $ports_file."
+  make_record
+  if stored_ports && [ "$line" = "$record" ]; then return 0; fi
+  write_file "$ports_file" echo "$record" 2>/dev/null ||
+    { echo "$record" 1<>"$ports_file" && flush "$ports_file"; } || warn "Cannot write $ports_file."
 }
 
 ## with_state COMMAND...: runs it while no other process changes the state or the rules.
@@ -148,8 +173,7 @@ write_labeled_rules() {
 ## Sets $wanted and $taken, after a reboot from the stored ports.
 recall_state() {
   load_state && return 0
-  wanted=$kept_ports
-  if [ -z "$wanted" ] && stored_ports; then wanted=$parsed; fi
+  if stored_ports; then wanted=$parsed; else wanted=$kept_ports; fi
   find_taken
 }
 

@@ -9,6 +9,7 @@
 ## The sockets are read about once a minute. While a program could take a port that has just become free, they are read in every round, for
 ## about ten minutes. A program's socket may look like that of the proxy before it, so the owners are also read every ten minutes.
 SOCKET_ROUNDS=15 VACANT_ROUNDS=150 OWNER_ROUNDS=150
+round=0 vacancies=''
 
 open_pipes() {
   has_labeled_ports || return 0
@@ -25,6 +26,8 @@ open_pipes() {
 }
 
 ## A new pipe makes the registrar repeat its list. On a full disk, the old pipe may have to do.
+## The registrar can write to the folder, so no link there may be followed. mv would follow one to a directory, and BusyBox's has no option
+## against that. mkfifo -m may set the mode by name afterwards.
 keep_relay() {
   [ -z "$kept_ports" ] && [ -d "${registrar_pipe%/*}" ] || return 0
   # shellcheck disable=SC3013
@@ -32,7 +35,8 @@ keep_relay() {
   [ -z "$relay_pid" ] || kill "$relay_pid" 2>/dev/null
   relay_pid=
   rm -f "$registrar_pipe.new"
-  mkfifo -m 600 "$registrar_pipe.new" && mv -f "$registrar_pipe.new" "$registrar_pipe"
+  (umask 077 && mkfifo "$registrar_pipe.new") && ln -fnT "$registrar_pipe.new" "$registrar_pipe"
+  rm -f "$registrar_pipe.new"
   [ -p "$registrar_pipe" ] && ! [ -L "$registrar_pipe" ] || return 0
   exec 4<>"$registrar_pipe"
   cat <&4 >&3 &
@@ -47,20 +51,44 @@ announce_round() {
   echo >&3
 }
 
+is_vacant() { case ${sockets?} in *":${1%/*} "*) return 1 ;; esac; }
+
 has_vacant_port() {
   for port in $wanted; do
-    case ${sockets?} in *":${port%/*} "*) ;; *) return 0 ;; esac
+    if is_vacant "$port"; then return 0; fi
   done
   return 1
+}
+
+docker_runs() { systemctl -q is-active docker.service snap.docker.dockerd.service; }
+
+## Without a registrar, a port is released once nothing has listened on it for about ten minutes. $vacancies has words such as 5432/tcp=7,
+## with the round in which that began. The count starts again with the service, and if Docker is down, whose containers may return.
+release_vacant_ports() {
+  earlier=$vacancies vacancies='' staying=''
+  for port in $wanted; do
+    if is_vacant "$port"; then
+      since=$round
+      for vacancy in $earlier; do [ "${vacancy%=*}" != "$port" ] || since=${vacancy#*=}; done
+      if [ $((round - since)) -ge $VACANT_ROUNDS ]; then
+        if docker_runs; then continue; fi
+        since=$round
+      fi
+      vacancies="$vacancies $port=$since"
+    fi
+    staying=$staying${staying:+ }$port
+  done
+  wanted=$staying
 }
 
 ## Finding the owners of sockets reads all processes, so that is done only if the sockets have changed, or it is due.
 read_sockets() {
   last_sockets=$sockets sockets='' unread_rounds=0
   if [ -n "$wanted" ] && ! sockets=$(wanted_sockets -lntu 2>/dev/null); then
-    taken=$wanted
+    taken=$wanted vacancies=''
     return
   fi
+  [ -z "$kept_ports" ] || release_vacant_ports
   if [ "$sockets" = "$last_sockets" ]; then
     [ "$owners_due" -gt 0 ] || { find_taken && owners_due=$OWNER_ROUNDS; }
     return 0
@@ -94,7 +122,7 @@ next_round() {
   fi
   read -r message <&3 || return 1
   if [ -z "$message" ]; then
-    unread_rounds=$((unread_rounds + 1)) owners_due=$((owners_due - 1))
+    round=$((round + 1)) unread_rounds=$((unread_rounds + 1)) owners_due=$((owners_due - 1))
     [ "$eager_rounds" -gt 0 ] || [ $unread_rounds -ge $SOCKET_ROUNDS ] || return 0
     [ "$eager_rounds" = 0 ] || eager_rounds=$((eager_rounds - 1))
   elif parse_ports "$message"; then
