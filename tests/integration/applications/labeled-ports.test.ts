@@ -21,6 +21,7 @@ import { install } from '../support/packages.js';
 import {
   applyTo,
   bareHosts,
+  CONSUL,
   changesLeft,
   destroyAll,
   RESTART_DOCKER,
@@ -36,6 +37,7 @@ import { afterEarlierSteps, more } from '../support/steps.js';
 
 const [HOME, MEMBER] = ['docker01', 'docker02'];
 const [DB, CACHE, SITE, UNLABELED] = [5432, 6379, 8080, 9000];
+const DAEMON_JSON = '/etc/docker/daemon.json';
 const LONG = 900_000;
 
 let topology: Topology;
@@ -56,6 +58,14 @@ async function closedPorts(): Promise<string[]> {
 }
 
 const untilClosed = (port: string) => until(port, 30_000, async () => (await closedPorts()).includes(port));
+
+/** The cluster is never healthy, because its unsecured agents have public addresses. */
+const untilCluster = () =>
+  until('a leader and its members', 120_000, async () =>
+    (await statusOf(topology)).datacenters.every(
+      ({ leader, nodes }) => leader !== null && nodes.every(({ status }) => status === 'alive'),
+    ),
+  );
 
 const untilReached = (targets: readonly Target[], ms = 30_000) =>
   until(targets.join(), ms, async () => (await stranger.reaches(targets)).length === targets.length);
@@ -213,7 +223,7 @@ more.describe('labeled ports', () => {
         await expectNoIntrusion(`reload, ${name}`, () => onHome(`${reload}; ${RESTART_DOCKER}`));
         await untilClosed(`${DB}/tcp`);
         await expectNoIntrusion(`reboot, ${name}`, () => reboot(HOME));
-        await until('a leader', 120_000, async () => (await statusOf(topology)).healthy);
+        await untilCluster();
       },
       LONG,
     );
@@ -266,6 +276,32 @@ systemd-run -q --collect --unit udp nsenter -n -t "$(docker inspect -f '{{.State
       LONG,
     );
   }
+
+  // Swarm's ingress needs IPVS, which not every kernel has, so only a unit test covers it.
+  it(
+    'yield to dockerd’s own port, and stay closed where it listens for a container',
+    async () => {
+      const manager = 2377;
+      await onHome(`docker create --name old -l SERVICE_NAME=old -p ${manager}:80 ${CONSUL}`);
+      await untilClosed(`${manager}/tcp`);
+      try {
+        await onHome(`cp ${DAEMON_JSON} /root/daemon.json || echo {} >/root/daemon.json
+python3 -Ic 'import json, sys; print(json.dumps({**json.load(sys.stdin), "userland-proxy": False}))' </root/daemon.json >${DAEMON_JSON}
+${RESTART_DOCKER}
+docker swarm init --advertise-addr ${publicAddress(HOME)}`);
+        await untilReached(overInternet(HOME, manager), 120_000);
+        expect(await onHome(`ss -lntp sport = :${DB}`)).toContain('"dockerd"');
+        expect(await closedPorts()).toContain(`${DB}/tcp`);
+        expect(await stranger.reaches(overInternet(HOME, DB))).toEqual([]);
+      } finally {
+        await onHome(`docker swarm leave --force || true; docker network rm docker_gwbridge || true; docker rm old
+mv /root/daemon.json ${DAEMON_JSON}; ${RESTART_DOCKER}`);
+      }
+      await untilServing();
+      await untilCluster();
+    },
+    LONG,
+  );
 
   it(
     'close while the registrar’s disk is full',
