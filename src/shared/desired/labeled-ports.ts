@@ -12,8 +12,8 @@ export interface DesiredLabeledPorts {
   readonly bridge: string;
   /** The document's `publicPorts`, without 80 and 443. */
   readonly publicPorts: readonly string[];
-  /** The port of the host's SSH login. Only exports use it, because a plan finds the ports of sshd. */
-  readonly loginPort: number;
+  /** The likely ports of sshd, which an export spares because it cannot look for them. A plan that takes over leaves them so. */
+  readonly loginPorts: readonly number[];
   /** The document's networks, and the advertise addresses outside them. */
   readonly admitted: readonly string[];
   /** The hosts that have a node. Their SSH address is absent if the document has networks. */

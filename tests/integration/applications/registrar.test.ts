@@ -156,7 +156,7 @@ const remains = (host: string): Promise<string> =>
   );
 
 beforeAll(async () => {
-  three = await rangeDocument({ ...ALL, ...SHORT_TIMERS, registerContainers: {} });
+  three = await rangeDocument({ ...ALL, ...SHORT_TIMERS, registerContainers: {}, publicPorts: [] });
   topology = { ...three, datacenters: placed('docker01', 'docker02') };
   mkdirSync(join(folder, 'shop'));
   writeFileSync(join(folder, 'shop', 'docker-compose.yml'), COMPOSE);

@@ -29,7 +29,7 @@ export function desiredLabeledPorts({ topology, host, found }: Placement): Desir
   return {
     bridge: bridgeOn(host, found),
     publicPorts: topology.publicPorts ?? [],
-    loginPort: host.ssh.port,
+    loginPorts: [...new Set([22, host.ssh.port])].sort((a, b) => a - b),
     admitted,
     members,
   };

@@ -44,7 +44,7 @@ export function guardFilesOf({
     labeled: labeledPorts && {
       publicPorts: labeledPorts.publicPorts,
       // The guard leaves the port of a program alone only once that listens, and at boot it precedes sshd.
-      spared: [...new Set([22, labeledPorts.loginPort])].map(String),
+      spared: labeledPorts.loginPorts.map(String),
       admitted: publicAmong(labeledPorts.admitted),
       bridges: [],
     },

@@ -29,7 +29,7 @@ export function withoutRegistrarIssues(input: OnHost, howToOpen: Message): PlanI
           severity: 'warning',
           code: 'private-kept',
           host,
-          message: msg`These ports stay closed to the internet, because they are still in use: ${firstOf(users)}`,
+          message: msg`These ports stay closed to the internet, until nothing has listened on them for ten minutes: ${firstOf(users)}`,
           hint: howToOpen,
         },
   ];

@@ -27,8 +27,11 @@ export const closesPort = (rules: LabeledRules | undefined, port: number): boole
   (rules.kept?.some((one) => one.startsWith(`${port}/`)) ?? true);
 
 /** Returns whether a port is in the list that the host's guard has now; undefined if that could not be read. */
-export const isListed = (facts: ReachableFacts, port: LabeledPort): boolean | undefined =>
-  (facts.containerApi?.labeled?.named ?? labeledOn(facts)?.kept)?.includes(hostPortText(port));
+export function isListed(facts: ReachableFacts, port: LabeledPort): boolean | undefined {
+  const { isSet, named, installed } = facts.containerApi?.labeled ?? {};
+  // A guard that is in force may have released some of its kept ports.
+  return ((isSet ? named : undefined) ?? installed?.kept ?? named)?.includes(hostPortText(port));
+}
 
 /** Returns the rules that the document asks for; undefined if it has no registrar, or the host cannot have them. */
 export function lastLabeledRules(input: PlannedHost): LabeledRules | undefined {

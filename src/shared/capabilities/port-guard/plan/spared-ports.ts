@@ -26,5 +26,8 @@ export function sparedPorts({ node, facts, all }: PlannedHost): string[] {
     .flatMap(({ ports }) => ports)
     .filter((port) => installed === undefined || !isHeldByProgram(facts, port));
   const stillInUse = (installed ?? []).filter((port) => outward(facts).some((one) => one.port === port));
-  return [...new Set([...sshPorts(facts), ...ofTunnels, ...stillInUse])].sort((a, b) => a - b).map(String);
+  const ofExport = (installed ?? []).filter((port) => node.labeledPorts?.loginPorts.includes(port));
+  return [...new Set([...sshPorts(facts), ...ofTunnels, ...stillInUse, ...ofExport])]
+    .sort((a, b) => a - b)
+    .map(String);
 }
