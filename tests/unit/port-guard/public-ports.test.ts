@@ -169,3 +169,9 @@ it('the first example explains its closed port, unless that is public', () => {
   expect(lastTitle('')).toContain('cannot open port 8080');
   expect(lastTitle('publicPorts: [8080]')).toContain('request it');
 });
+
+it('the first example says nothing of the internet if all hosts have private addresses', () => {
+  const rented = topologyWith('dns: { containers: true, resolver: true }');
+  const hosts = rented.hosts.map((host, index) => ({ ...host, address: `10.0.0.${index + 1}` }));
+  expect(english(firstService({ ...rented, hosts }).at(-1)?.title ?? '')).toContain('request it');
+});

@@ -8,7 +8,7 @@ import { allNodes } from '../../../topology/create.js';
 import { hasDiscovery } from '../../../topology/discovery.js';
 import { portOfEntry } from '../../../topology/private-ports.js';
 import type { Topology } from '../../../topology/types.js';
-import { coversPort } from '../../../values/index.js';
+import { coversPort, isLoopback, isPrivateAddress } from '../../../values/index.js';
 import { containerExample, EXAMPLE_PORT } from './example.js';
 
 export interface CommandToTry {
@@ -18,8 +18,9 @@ export interface CommandToTry {
 }
 
 /** On a rented server, a newcomer's next step is to open the port in a browser. */
-function whyClosed({ publicPorts = [], privatePorts = [] }: Topology, port: number): CommandToTry[] {
-  if (coversPort([...publicPorts, ...privatePorts.map(portOfEntry)], port)) return [];
+function whyClosed({ hosts, publicPorts = [], privatePorts = [] }: Topology, port: number): CommandToTry[] {
+  const isNearby = hosts.every(({ address }) => isPrivateAddress(address) || isLoopback(address));
+  if (isNearby || coversPort([...publicPorts, ...privatePorts.map(portOfEntry)], port)) return [];
   const title = msg`A browser on the internet cannot open port ${String(port)}, because a labeled container’s ports accept only the cluster and private addresses. To open it, add it to publicPorts in the document, and apply that.`;
   return [{ title }];
 }
