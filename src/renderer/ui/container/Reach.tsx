@@ -72,6 +72,8 @@ export function ReachMenu({ name, ports, isDetailed, tabIndex }: ReachMenuProps)
   const hasKnownPort = ports.some(({ port }) => port > 0);
   if (!canApply || !hasKnownPort) return <span {...shown}>{text}</span>;
 
+  // Speech input finds a button by the words that it shows.
+  const spoken = details.includes(text) ? details : msg`${text} (${details})`;
   const close = (): void => {
     setOpen(false);
     button.current?.focus();
@@ -83,7 +85,7 @@ export function ReachMenu({ name, ports, isDetailed, tabIndex }: ReachMenuProps)
         ref={button}
         type="button"
         tabIndex={tabIndex}
-        aria-label={say(msg`Who can connect to ${name}: ${details}`)}
+        aria-label={say(msg`Who can connect to ${name}: ${spoken}`)}
         aria-haspopup="menu"
         aria-expanded={isOpen}
         onClick={() => setOpen(true)}
