@@ -120,7 +120,12 @@ describe('changes from outside', { timeout: 400_000 }, () => {
 
   beforeEach(afterEarlierSteps);
   beforeAll(async () => {
-    three = await rangeDocument({ ...ALL, id: randomUUID(), name: 'outside', registerContainers: {} });
+    three = await rangeDocument({
+      ...ALL,
+      id: randomUUID(),
+      name: 'outside',
+      registerContainers: { variables: true },
+    });
     writeFileSync(passphrase, 'a passphrase for this test', { mode: 0o600 });
     createQuickVault(vault, 'a passphrase for this test');
     await bareHosts(three);

@@ -39,6 +39,8 @@ def docker(conn, path):
         return send(conn, {"Version": "x" * 10_000_000, "ApiVersion": "1.41"})
     if MODE == "wrong":
         return send(conn, [None, 7, {"Names": "no list"}])
+    if path.split("?")[0].endswith("/networks"):
+        return send(conn, [{"Id": ID, "Name": EVIL, "Driver": EVIL}])
     if "/containers/json" in path:
         return send(conn, [CONTAINER])
     if "/containers/" in path:

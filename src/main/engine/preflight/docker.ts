@@ -12,7 +12,7 @@ import { logStateOf } from '../../../shared/desired/agent-config/log.js';
 import { isSecretCheck } from '../../../shared/desired/entrypoint.js';
 import { CLUSTER_LABEL, NODE_LABEL } from '../../../shared/desired/labels.js';
 import type { DesiredNode } from '../../../shared/desired/types.js';
-import { type ErrorEnvelope, toEnvelope } from '../../../shared/errors.js';
+import { type ErrorEnvelope, RaftyardError, toEnvelope } from '../../../shared/errors.js';
 import type { ContainerFacts, DockerFacts, ImageFacts, ReachableFacts } from '../../../shared/plan/facts.js';
 import { english, msg } from '../../../shared/text/index.js';
 import { dockerStatus, orNull } from '../../host/docker/errors.js';
@@ -54,7 +54,10 @@ export class Engine {
   }
 
   networks(): Promise<Docker.NetworkInspectInfo[]> {
-    this.#networks ??= this.docker.listNetworks();
+    this.#networks ??= this.docker.listNetworks().then((listed) => {
+      if (Array.isArray(listed)) return listed;
+      throw new RaftyardError('docker-failed', msg`Docker did not answer with a list of its networks`);
+    });
     return this.#networks;
   }
 
