@@ -87,6 +87,15 @@ const commonJs: Plugin = {
  * package's script. The files are at the same depth as tsc's output, so that both resolve the same relative paths.
  */
 export default defineConfig({
+  // This variant decodes with the runtime's own TextDecoder, which keeps 15 kB out of every startup.
+  resolve: {
+    alias: {
+      '@exodus/bytes/encoding-lite.js': join(
+        import.meta.dirname,
+        'node_modules/@exodus/bytes/encoding-browser.browser.js',
+      ),
+    },
+  },
   plugins: [withoutGrpc, lazySegmenter, quietUrlParse, npmIgnore, commonJs],
   define: { RAFTYARD_BUILD: JSON.stringify(buildDigest()) },
   ssr: { noExternal: true, external: ['electron'] },
