@@ -52,12 +52,21 @@ case $found in *"$newline"*) found=\${found#*"$newline"}; lines df "\${found%%"$
 /** Returns the available bytes in the output of {@link dockerDiskScript}; 0 if it cannot be parsed. */
 export const dockerFreeBytes = (all: Sections): number => (parseDf(all.get('df')?.[0])?.free ?? 0) * 1024;
 
-/** Sets `root` to Docker's data directory, without asking Docker, which may be down. */
+/**
+ * Sets `root` to Docker's data directory, and `store` to containerd's if that has a content store, or may have one that only root can see.
+ * Docker 29 keeps images and writable layers there, whatever `data-root` says (https://github.com/moby/moby/issues/50517). Docker is not
+ * asked, because it may be down.
+ */
 const DOCKER_ROOT = `root=$(sed -n 's/.*"data-root" *: *"\\([^"]*\\)".*/\\1/p' /etc/docker/daemon.json 2>/dev/null)
-root=\${root:-/var/lib/docker}`;
+root=\${root:-/var/lib/docker}
+store=$(sed -n -e '/^[[:space:]]*\\[/q' -e "s/^[[:space:]]*root *= *[\\"']\\([^\\"']*\\).*/\\1/p" /etc/containerd/config.toml 2>/dev/null)
+store=\${store:-/var/lib/containerd}
+[ -d "$store/io.containerd.content.v1.content" ] || { [ -d "$store" ] && [ ! -x "$store" ]; } || store=`;
+
+const DATA_FOLDERS = `"$root" \${store:+"$store"}`;
 
 export const DOCKER_SPACE_SCRIPT = `${DOCKER_ROOT}
-${printSpace('docker-space', '"$root"')}`;
+${printSpace('docker-space', DATA_FOLDERS)}`;
 
 /** Parses the output of {@link DOCKER_SPACE_SCRIPT}. The containers of agents cannot use the reserved blocks. */
 export const isDockerDiskFull = (all: Sections): boolean =>
@@ -65,7 +74,7 @@ export const isDockerDiskFull = (all: Sections): boolean =>
 
 /**
  * Arguments: the working directory, the prefix of the cluster's volumes, and an unmanaged agent's data directory. Each may be a file system
- * of its own, as may Docker's data directory. Only root can look inside the latter, so what is mounted there may be hidden.
+ * of its own, as may those of Docker and containerd. Only root can look inside Docker's, so what is mounted there may be hidden.
  */
 export const DISKS_SCRIPT = `${DOCKER_ROOT}
 mounted=
@@ -73,7 +82,7 @@ while read -r _ at _; do
   case $at in "$root/volumes" | "$root/volumes/$2"*) [ -d "$at" ] && mounted="$mounted $at" || echo "hidden=$at" ;; esac
 done 2>/dev/null </proc/self/mounts
 for unit in k i; do
-  df "-P$unit" "$root" "$root/volumes/$2"*/_data $mounted 2>/dev/null | sed "s/^/data-$unit=/"
+  df "-P$unit" ${DATA_FOLDERS} "$root/volumes/$2"*/_data $mounted 2>/dev/null | sed "s/^/data-$unit=/"
   df "-P$unit" "$1" 2>/dev/null | sed "s/^/workdir-$unit=/"
   case $3 in /*) df "-P$unit" "$3" 2>/dev/null | sed "s/^/agent-$unit=/" ;; esac
 done

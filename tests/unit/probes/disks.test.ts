@@ -1,9 +1,12 @@
 import { spawnSync } from 'node:child_process';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { obstacleFacts } from '../../../src/main/engine/preflight/obstacles.js';
 import { sections } from '../../../src/main/host/script-sections.js';
-import { parseSpace, printSpace } from '../../../src/main/probes/disks.js';
+import { DISKS_SCRIPT, DOCKER_SPACE_SCRIPT, parseSpace, printSpace } from '../../../src/main/probes/disks.js';
 import { isDiskFull } from '../../../src/shared/probes/disk.js';
+import { temporaryFolder } from '../../support/temporary.js';
 
 describe('a file system', () => {
   it.each([
@@ -31,5 +34,42 @@ describe('a file system', () => {
     expect(parseSpace(sections(stdout).get('space'), 'agent')).toMatchObject([
       { path: '.', free: expect.any(Number) },
     ]);
+  });
+});
+
+describe.runIf(process.platform === 'linux')("containerd's disk", () => {
+  const CONTENT = 'io.containerd.content.v1.content';
+
+  it.each([
+    [
+      'counts in its default place',
+      '#root = "@/other"',
+      `var/lib/containerd/${CONTENT}`,
+      ['/var/lib/containerd'],
+    ],
+    [
+      'counts where its settings put it',
+      'version = 2\nroot = "@/my disk"',
+      `my disk/${CONTENT}`,
+      ['/my disk'],
+    ],
+    ['counts in single quotes too', "root = '@/other' # moved", `other/${CONTENT}`, ['/other']],
+    ['is not the root of a plugin', '[plugins.a]\n  root = "@/other"', `other/${CONTENT}`, []],
+    ['does not count without a content store', '', 'var/lib/containerd', []],
+  ])('%s', (_, settings, folder, counted) => {
+    const top = temporaryFolder('disks-');
+    for (const path of [folder, 'etc/containerd', 'var/lib/docker'])
+      mkdirSync(join(top, path), { recursive: true });
+    writeFileSync(join(top, 'etc/containerd/config.toml'), settings.replace('@', top));
+    const run = (script: string) => {
+      const moved = script.replace(/\/(etc|var)\//g, (path) => top + path);
+      const df = 'df() { shift; for path; do [ ! -e "$path" ] || echo "$path"; done; }';
+      return sections(spawnSync('sh', ['-c', `${df}\n${moved}`], { encoding: 'utf8' }).stdout);
+    };
+    const expected = ['/var/lib/docker', ...counted].map((path) => top + path);
+    expect(run(DISKS_SCRIPT).get('data-k')).toEqual(expected);
+    expect(parseSpace(run(DOCKER_SPACE_SCRIPT).get('docker-space'), 'agent').map(({ path }) => path)).toEqual(
+      expected,
+    );
   });
 });
