@@ -55,8 +55,9 @@ export const issueKey = ({
 }: Omit<PlanIssue, 'message' | 'hint' | 'scope'>): string =>
   JSON.stringify([severity, code, host, node, address]);
 
-/** Muting a risk changes no host, so it keeps a saved plan valid. */
-export const documentDigestOf = ({ mute: _mute, ...deployed }: Topology): string => digestOf(deployed);
+/** Mutes and expectations change no host, so they keep a saved plan valid. */
+export const documentDigestOf = ({ expect: _expect, mute: _mute, ...deployed }: Topology): string =>
+  digestOf(deployed);
 
 const LONG_LIST = 32;
 

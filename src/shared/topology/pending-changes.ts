@@ -23,6 +23,7 @@ const LOCAL: ReadonlySet<string> = new Set([
   'name',
   'label',
   'ssh',
+  'expect',
   'mute',
   'confirmUnverified',
   'checkSecrets',

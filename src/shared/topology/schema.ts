@@ -7,6 +7,7 @@ import { consulConfig } from './agent-config/values.js';
 import { application, applicationKeys } from './applications.js';
 import { DEFAULT_GROUP_NAME, GROUP_CONTAINER } from './client-groups.js';
 import { connectionSchema } from './connection.js';
+import { expectedService } from './expect.js';
 import * as rule from './fields.js';
 import { FORMATS } from './format.js';
 import { writtenAt } from './lenient.js';
@@ -163,7 +164,7 @@ export const documentSchema = z.strictObject({
 /** The document of a cluster that is connected by address. */
 export const addressDocumentSchema = z.strictObject({
   ...documentSchema.pick({ raftyard: true, id: true }).shape,
-  ...shapeOf({ name: SETTINGS.name, label: SETTINGS.label, mute: SETTINGS.mute }),
+  ...shapeOf({ name: SETTINGS.name, label: SETTINGS.label, expect: SETTINGS.expect, mute: SETTINGS.mute }),
   connection: connectionSchema.describe(
     'HTTP API of a running cluster, in place of `datacenters` and `hosts`.',
   ),
@@ -182,6 +183,7 @@ export function knownKeys(path: Path): readonly string[] {
       ),
     ),
     connection: connectionSchema.shape,
+    'expect/#': expectedService.shape,
     'mute/#': muteEntry.shape,
     'applications/#': application.shape,
     'applications/#/keys': applicationKeys.shape,

@@ -92,10 +92,14 @@ export function addressDocument({
   name,
   label,
   connection,
+  expect,
   mute,
-}: Pick<Topology, 'id' | 'name' | 'label' | 'connection' | 'mute'> &
+}: Pick<Topology, 'id' | 'name' | 'label' | 'connection' | 'expect' | 'mute'> &
   Partial<Pick<Topology, 'version'>>): string {
-  const document = new Document({ raftyard: version, id, name, label, connection, mute }, PARSE_OPTIONS);
+  const document = new Document(
+    { raftyard: version, id, name, label, connection, expect, mute },
+    PARSE_OPTIONS,
+  );
   document.commentBefore =
     ' A Consul cluster that is connected by address. Check it with: raftyard status FILE';
   return document.toString(PRINT_OPTIONS);

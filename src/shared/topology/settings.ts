@@ -10,6 +10,7 @@ import { firstWith } from '../versions/index.js';
 import { configSetting, logLimitSetting } from './agent-config/keys.js';
 import { application, applicationsFrom, writeApplication } from './applications.js';
 import { effectiveAt } from './defaults.js';
+import { expectSetting } from './expect.js';
 import * as rule from './fields.js';
 import { formatOf } from './format.js';
 import { installDockerSetting } from './install-docker.js';
@@ -391,5 +392,6 @@ export const SETTINGS = {
   }),
   confirmUnverified: ignoredSwitch,
   checkSecrets: ignoredSwitch,
+  expect: expectSetting,
   mute: muteSetting,
 };

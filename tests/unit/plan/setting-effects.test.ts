@@ -75,6 +75,7 @@ const VALUES: Record<Exclude<Key, 'dns' | 'autopilot' | 'installDocker'>, readon
   hostVariables: [undefined, true],
   confirmUnverified: [undefined, true],
   checkSecrets: [undefined, true],
+  expect: [undefined, ['https://shop.example/', { service: 'web', instances: 2 }]],
   mute: [undefined, [{ code: 'api-open' }]],
 };
 

@@ -108,7 +108,12 @@ export function documentOf(agents: readonly Described[], connected?: Topology): 
   });
   return serialiseTopology({
     ...base,
-    ...defined({ id: connected?.id, label: connected?.label, mute: connected?.mute }),
+    ...defined({
+      id: connected?.id,
+      label: connected?.label,
+      expect: connected?.expect,
+      mute: connected?.mute,
+    }),
     ...clusterSettings(agents).settings,
     ...(agents.some(({ unmanaged }) => unmanaged !== undefined) ? { workdir: SEPARATE_WORKDIR } : {}),
     ...(agents.some(({ found }) => found.undone)

@@ -30,7 +30,8 @@ const SECTION_SYNONYMS: Readonly<Record<SectionName, Message>> = {
 
 export const settingEntries = (): readonly Entry[] =>
   NAMED_SETTINGS.filter(
-    ({ path: [key = ''] }) => !['applications', 'mute'].includes(key) && !isRetired(key) && offers().hosts,
+    ({ path: [key = ''] }) =>
+      !['applications', 'expect', 'mute'].includes(key) && !isRetired(key) && offers().hosts,
   ).map(({ path, label, section }) => ({
     group: 'setting',
     icon: SlidersHorizontal,
