@@ -4,6 +4,7 @@ import { failingInstancesIn, unreadContainersIn } from './container-readings.js'
 import { wanRtt } from './coordinates.js';
 import { datacenterSteps, serviceSteps } from './datacenter.js';
 import { type Evidence, lastKnown } from './evidence.js';
+import { figuresIn } from './hosts.js';
 import { reuse } from './merge.js';
 import { knownVerdicts } from './names/index.js';
 import { linkBetween } from './rules/federation.js';
@@ -86,6 +87,7 @@ export function* liveStateSteps(
   const verdicts = [...knownVerdicts(evidence).values()];
   const unreadContainers = unreadContainersIn(evidence);
   const failingInstances = failingInstancesIn(evidence, verdicts);
+  const hostFigures = figuresIn(evidence.survey.hosts);
   const liveState: LiveState = {
     ...(connection === undefined ? {} : { connection }),
     cluster: evidence.name,
@@ -106,6 +108,7 @@ export function* liveStateSteps(
     ...(failingInstances > 0 && { failingInstances }),
     ...(domain !== undefined && { domain }),
     ...(optInHosts.length > 0 && { optInHosts }),
+    ...(hostFigures.length > 0 && { hostFigures }),
   };
   yield;
   const built = previous === null ? liveState : reuse(previous, liveState);
@@ -113,12 +116,13 @@ export function* liveStateSteps(
   return built;
 }
 
-/** Returns whether anything changed except the timestamp and the Raft statistics. */
+/** Returns whether anything changed except the timestamp, the Raft statistics and the values of the hosts' figures. */
 export function hasChanged(before: LiveState | null, after: LiveState): boolean {
   if (before === null) return true;
   const plain = (liveState: LiveState): unknown => ({
     ...liveState,
     asOf: '',
+    hostFigures: liveState.hostFigures?.map(({ host }) => host),
     datacenters: liveState.datacenters.map((datacenter) => ({
       ...datacenter,
       nodes: datacenter.nodes.map(({ raft: _raft, ...node }) => node),

@@ -165,6 +165,17 @@ const snapshotSummary = schemaOf<SnapshotSummary>()(
 const health = z.object({
   vitals: z.object({ clockOffsetMs: time, latencyMs: time, diskFreeBytes: number }),
   disks: reading(list(disk, 100)),
+  /** A value is absent if it is unknown. */
+  usage: z
+    .object({
+      freeMemoryKib: number.exactOptional(),
+      /** The average of the last minute. */
+      load: number.exactOptional(),
+      processors: number.exactOptional(),
+      uptimeS: number.exactOptional(),
+      needsReboot: flag.exactOptional(),
+    })
+    .exactOptional(),
   /** Servers declared lost in a recovery, as recorded on this host. */
   gone: list(schemaOf<GoneServer>()(z.object({ node: name, id: name, since: date })), 1000),
   /** The last run of the timer that saves daily snapshots; absent if there was none. */

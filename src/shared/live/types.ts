@@ -3,6 +3,7 @@
 import type { Message, Text } from '../text/message.js';
 import type { Quorum } from '../values/index.js';
 import type { Mute } from '../values/mutes.js';
+import type { HostFigures } from './hosts.js';
 import type { NameVerdict } from './names/types.js';
 import type { ServiceEndpoint } from './ports.js';
 export type LiveStatus = 'alive' | 'failed' | 'left' | 'leaving' | 'unreachable' | 'missing' | 'none';
@@ -365,6 +366,8 @@ export interface LiveState {
   /** The DNS domain; absent until an agent has reported it. */
   readonly domain?: string;
   readonly optInHosts?: readonly OptInHost[];
+  /** Of the hosts that the last survey could read; absent if there are none. */
+  readonly hostFigures?: readonly HostFigures[];
 }
 
 export type LiveEventKind =
