@@ -74,6 +74,7 @@ function Rail() {
     <nav className={styles.rail} aria-label="Raftyard">
       {pageGroups(offers).map((group) => (
         <div key={group[0]} className={styles.railGroup}>
+          {group.includes('consul-ui') && <h2>Consul</h2>}
           {group.map((name) => (
             <RailItem key={name} {...VIEW_NAMES[name]} current={current === name} run={() => show(name)} />
           ))}

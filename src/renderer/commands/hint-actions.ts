@@ -132,7 +132,7 @@ export const HINT_BUTTONS: Readonly<Record<HintAction, HintButton | null>> = {
   recover: { label: msg`Recover…`, run: () => showPlan({ recover: [] }) },
   'rehearsal-consul': null,
   'replace-kit': null,
-  restart: { label: msg`Restart all agents…`, run: () => showPlan({ restart: {} }) },
+  restart: { label: msg`Restart Consul on all hosts…`, run: () => showPlan({ restart: {} }) },
   'restart-from-start': {
     label: msg`Restart all from the start…`,
     run: () => showPlan({ restart: { fromStart: true } }),

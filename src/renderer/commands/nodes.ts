@@ -62,7 +62,7 @@ export function actionTitles(node: string): Readonly<Record<NodeAction, Message>
     stop: msg`Stop Consul on ${host}`,
     restart: msg`Restart Consul on ${host}`,
     transfer: msg`Transfer leadership from ${host}`,
-    logs: msg`Logs of ${host}`,
+    logs: msg`Consul’s log on ${host}`,
   };
 }
 

@@ -1,6 +1,7 @@
 /** Everything that is wrong with the open document, its hosts and its cluster. */
 
 import { type ProblemRows, problemRows } from '../../shared/doctor/overview.js';
+import { toneOfRow } from '../../shared/doctor/row-rank.js';
 import { unfinishedFirst } from '../../shared/doctor/unfinished.js';
 import type { Edits, LiveProblemCode, LiveState } from '../../shared/live/index.js';
 import { isAboutData } from '../../shared/live/server-sets.js';
@@ -24,8 +25,10 @@ interface Problems extends ProblemRows {
   /** Grouped by cause, as are the findings. */
   readonly failedChecks: Groups<HostCheck>;
   readonly findings: Groups<Finding>;
-  /** Errors and warnings, each cause once. Notes and pending changes do not count. */
+  /** The rows of the list, in which all pending changes share one. */
   readonly count: number;
+  /** That of the worst row. */
+  readonly tone: 'bad' | 'warn' | 'muted';
 }
 
 const NOTHING: ProblemRows = { problems: [], pending: [], unchecked: [] };
@@ -119,12 +122,17 @@ export function useProblems(): Problems {
   const problems = diagnosis.problems.map((one) =>
     one.code === 'access-limited' ? { ...one, severity: 'note' as const, remedies: [] } : one,
   );
-  const live = problems.filter(({ severity }) => severity !== 'note');
+  const tones = new Set([
+    ...problems.map(toneOfRow),
+    ...failedChecks.map(() => 'bad'),
+    ...findings.map(([{ severity }]) => (severity === 'error' ? 'bad' : 'warn')),
+  ]);
   return {
     ...diagnosis,
     problems,
     failedChecks,
     findings,
-    count: live.length + failedChecks.length + findings.length,
+    count: problems.length + failedChecks.length + findings.length + Math.min(diagnosis.pending.length, 1),
+    tone: tones.has('bad') ? 'bad' : tones.has('warn') ? 'warn' : 'muted',
   };
 }

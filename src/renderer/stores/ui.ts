@@ -3,11 +3,10 @@
 import { create } from 'zustand';
 import type { ExportFormat } from '../../shared/export/types.js';
 
-/** The views of a cluster, in the groups of the navigation: the cluster, its data, diagnosis, export. Some share a page (navigation.ts). */
+/** The views of a cluster, in the groups of the navigation: the site, Consul, export. Some share a page (navigation.ts). */
 export const VIEW_GROUPS = [
-  ['overview', 'topology', 'plan', 'history'],
-  ['services', 'kv', 'access', 'backups'],
-  ['metrics', 'logs', 'consul-ui'],
+  ['overview', 'topology', 'plan', 'history', 'services'],
+  ['kv', 'access', 'backups', 'metrics', 'logs', 'consul-ui'],
   ['export'],
 ] as const;
 export const VIEWS = VIEW_GROUPS.flat();

@@ -1,5 +1,5 @@
-import { Button, Group, Menu, Tooltip } from '@mantine/core';
-import { Crown, Play, RotateCw, ScrollText, Square, Wrench } from 'lucide-react';
+import { Button, Group, Loader, Menu, Tooltip } from '@mantine/core';
+import { Crown, Ellipsis, Play, RotateCw, ScrollText, Square, Wrench } from 'lucide-react';
 import { useState } from 'react';
 import { msg } from '../../shared/text/index.js';
 import {
@@ -15,6 +15,8 @@ import { useSay } from '../i18n/index.js';
 import { useAction } from '../lib/tasks.js';
 import { useCan } from '../stores/connection.js';
 import { useLive } from '../stores/live.js';
+import { machineOf } from '../stores/machines.js';
+import { IconButton } from './buttons.js';
 import { Dialog } from './dialogs.js';
 import { MaintenanceForm } from './MaintenanceForm.js';
 
@@ -61,12 +63,12 @@ export function NodeActions({ only, ...name }: NodeActionsProps) {
   );
 }
 
-/** Renders a node's actions as menu items, followed by a divider. */
-export function NodeMenuItems(name: NodeName) {
+/** Renders a node's actions as menu items. They name Consul, because the host and its containers keep running. */
+export function NodeMenuItems({ isLast = false, ...name }: NodeName & { readonly isLast?: boolean }) {
   const say = useSay();
   const liveState = useLive((state) => state.liveState);
   const pending = usePendingOperation(name.node);
-  const items = nodeActions(liveState, name).map(({ action, label, run }) => {
+  const items = nodeActions(liveState, name).map(({ action, title, run }) => {
     const Icon = ICONS[action];
     return (
       <Menu.Item
@@ -74,18 +76,40 @@ export function NodeMenuItems(name: NodeName) {
         leftSection={<Icon size={15} />}
         disabled={pending !== undefined && action !== 'logs'}
         onClick={run}
+        data-testid={`${action}-${name.node}`}
       >
-        {say(label)}
+        {say(title)}
       </Menu.Item>
     );
   });
   return (
-    items.length > 0 && (
-      <>
-        {items}
-        <Menu.Divider />
-      </>
-    )
+    <>
+      {items}
+      {items.length > 0 && !isLast && <Menu.Divider />}
+    </>
+  );
+}
+
+/** Renders the button that opens a node's actions; nothing if none is possible. */
+export function AgentMenu(name: NodeName) {
+  const hasActions = useLive(({ liveState }) => nodeActions(liveState, name).length > 0);
+  const isBusy = usePendingOperation(name.node) !== undefined;
+  if (!hasActions) return null;
+  return (
+    <Menu position="bottom-end">
+      <Menu.Target>
+        <IconButton
+          label={msg`Consul on ${machineOf(name.node)}`}
+          display="flex"
+          data-testid={`agent-menu-${name.node}`}
+        >
+          {isBusy ? <Loader size={14} /> : <Ellipsis size={16} />}
+        </IconButton>
+      </Menu.Target>
+      <Menu.Dropdown>
+        <NodeMenuItems {...name} isLast />
+      </Menu.Dropdown>
+    </Menu>
   );
 }
 

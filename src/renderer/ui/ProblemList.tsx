@@ -2,6 +2,7 @@ import { ChevronDown, CircleAlert, FileText, Info, PencilLine, TriangleAlert } f
 import { type ReactNode, useState } from 'react';
 import { canRun } from '../../shared/availability.js';
 import type { ProblemRow } from '../../shared/doctor/overview.js';
+import { toneOfRow } from '../../shared/doctor/row-rank.js';
 import { besideButtons } from '../../shared/live/container-advice.js';
 import { type LiveProblem, pendingSubject, type Remedy, suggestedBy } from '../../shared/live/index.js';
 import { ownRemedies } from '../../shared/live/remedies.js';
@@ -32,6 +33,7 @@ const KINDS = {
   note: { Icon: Info, label: msg`Note` },
   pending: { Icon: PencilLine, label: msg`Pending change` },
 };
+const KIND_OF_TONE = { bad: 'error', warn: 'warning', muted: 'note' } as const;
 const MAX_DETAILS = 50;
 /** The style sheet hides the other rows of a folded list. */
 export const FOLDED_LINES = 3;
@@ -45,14 +47,14 @@ interface ProblemListProps {
 
 /** Lists the problems of the open document and its cluster, each with its remedy. Renders nothing if there are none. */
 export function ProblemList({ urgent = false, isFolded = false }: ProblemListProps) {
-  const { problems, pending, failedChecks, findings } = useProblems();
-  if (problems.length + pending.length + failedChecks.length + findings.length === 0) return null;
+  const { count, problems, pending, failedChecks, findings } = useProblems();
+  if (count === 0) return null;
   const unseen = remedyFilter();
   // The containers are already in view.
   if (isFolded) unseen([{ kind: 'containers' }]);
   const diagnoses = (isUrgent: boolean): ProblemRow[] =>
     problems
-      .filter(({ severity, serviceDown = false }) => (severity === 'error' || serviceDown) === isUrgent)
+      .filter((row) => (toneOfRow(row) === 'bad') === isUrgent)
       .map((one) => ({ ...one, remedies: unseen(one.remedies) }));
   const live = (isUrgent: boolean): ReactNode => (
     <Paged items={diagnoses(isUrgent)} step={MAX_DETAILS} as="li">
@@ -186,7 +188,7 @@ const SHOWS_HINT: ReadonlySet<ProblemRow['code']> = new Set([
 ]);
 
 function LiveRow({ diagnosis }: { readonly diagnosis: ProblemRow }) {
-  const { code, severity, serviceDown, summary, remedies, manual } = diagnosis;
+  const { code, summary, remedies, manual } = diagnosis;
   const problems = diagnosis.problems.map((one) =>
     one.container && one.hint ? { ...one, hint: besideButtons(one.hint) } : one,
   );
@@ -196,7 +198,7 @@ function LiveRow({ diagnosis }: { readonly diagnosis: ProblemRow }) {
   }));
   return (
     <TextRow
-      kind={serviceDown ? 'error' : severity}
+      kind={KIND_OF_TONE[toneOfRow(diagnosis)]}
       testId={`problem-${code}`}
       summary={summary}
       advice={problems.find((problem) => SHOWS_HINT.has(problem.code))?.hint}

@@ -3,6 +3,7 @@
 import type { SeenContainers } from '../../shared/capabilities/registrar/live/crashes.js';
 import { crashCount } from '../../shared/capabilities/registrar/live/workloads.js';
 import { type Health, headlineOf } from '../../shared/doctor/headline.js';
+import { toneOfRow } from '../../shared/doctor/row-rank.js';
 import type { LastObservation } from '../../shared/live/index.js';
 import { msg } from '../../shared/text/index.js';
 import { type Say, useSay, useTime } from '../i18n/index.js';
@@ -21,14 +22,19 @@ export function healthOf(
   listings: readonly SeenContainers[] = [],
 ): Health {
   const { liveState } = live;
-  return headlineOf(live, {
-    diagnosis: diagnosisOf(liveState),
-    crashCount: liveState === null ? 0 : crashCount(liveState, listings),
+  const diagnosis = diagnosisOf(liveState);
+  const crashes = liveState === null ? 0 : crashCount(liveState, listings);
+  const health = headlineOf(live, {
+    diagnosis,
+    crashCount: crashes,
     listsNodes: offers().hosts,
     say,
     time,
     machineOf,
   });
+  // A fault has the same color here as in the problems and in the table.
+  const hasFailure = crashes > 0 || diagnosis.problems.some((row) => toneOfRow(row) === 'bad');
+  return health.tone === 'warn' && hasFailure ? { ...health, tone: 'bad' } : health;
 }
 
 export function useHealth(): Health {

@@ -9,12 +9,13 @@ import { isStopped } from '../live/deployed.js';
 import { type FoldedProblem, foldedByName } from '../live/names/fold.js';
 import { serviceKey } from '../live/names/key.js';
 import { type Edits, isPendingChange } from '../live/pending.js';
-import { isAboutList, isOfApplication, isVerdict, sparesConsul } from '../live/problems.js';
+import { isAboutList, isVerdict, sparesConsul } from '../live/problems.js';
 import { dockerStarts, muting, ownRemedies, REMEDIES, type Remedy, remedyTest } from '../live/remedies.js';
 import { LEADERLESS } from '../live/status.js';
 import type { LiveProblem, LiveProblemCode, LiveState, ProblemSeverity } from '../live/types.js';
 import { causeOf, firstOf, groupSimilar, type Message, msg } from '../text/index.js';
 import { type Explained, explain, withCauses } from './causes.js';
+import { byCost } from './row-rank.js';
 import type { LiveCase } from './rules/case.js';
 import { type Down, downAgents, downText, isCutOff } from './rules/down.js';
 import { LIVE_RULES } from './rules/live.js';
@@ -24,7 +25,7 @@ export interface ProblemRow {
   /** Code of the most important problem. */
   readonly code: LiveProblemCode;
   readonly severity: ProblemSeverity;
-  /** Set for a service or tag that is down, which is listed directly after the errors. */
+  /** Set for a service or tag that is down. */
   readonly serviceDown?: true;
   /** One sentence. */
   readonly summary: Message;
@@ -37,7 +38,7 @@ export interface ProblemRow {
 }
 
 export interface ProblemRows {
-  /** Most severe first. */
+  /** The costliest first. */
   readonly problems: readonly ProblemRow[];
   /** Differences that the next apply resolves. */
   readonly pending: readonly LiveProblem[];
@@ -180,14 +181,6 @@ function withVerdicts(
   };
 }
 
-const RANK: Readonly<Record<ProblemSeverity, number>> = { error: 0, warning: 1, note: 2 };
-
-/** Failing services come first among the warnings, because applications notice them. */
-const byUrgency = (a: ProblemRow, b: ProblemRow): number =>
-  RANK[a.severity] - RANK[b.severity] ||
-  Number(b.serviceDown ?? false) - Number(a.serviceDown ?? false) ||
-  Number(isOfApplication(b)) - Number(isOfApplication(a));
-
 /** A node that was moved in the document has no volume on its new host, but has its data on the previous one. */
 const withoutMoves = ({ datacenters }: LiveState, { wasEdited }: Edits): LiveState['datacenters'] =>
   datacenters.map((datacenter) => ({
@@ -253,7 +246,7 @@ export function problemRows(liveState: LiveState, edits: Edits): ProblemRows {
     ...ofCauses.filter(isCheck),
   ];
   return {
-    problems: rows.map(fitted).toSorted(byUrgency),
+    problems: rows.map(fitted).toSorted(byCost),
     unchecked: liveState.problems.filter(({ code }) => code === 'unchecked'),
     pending: all.filter(isPending),
   };

@@ -33,16 +33,20 @@ const UNITS = [
   ['minute', 60_000],
 ] as const;
 
+const unitOf = (ms: number) => UNITS.find(([, length]) => ms >= length) ?? UNITS[2];
+
+/** The catalog has a space between numbers and Chinese characters. */
+const spaced = (text: string): string => text.replace(/(\d)(\p{Script=Han})/u, '$1 $2');
+
 /** Formats the age of an ISO 8601 timestamp: `3 hours ago`, `yesterday`. */
 export function ago(at: string, now: number, language: Language): string {
   const passed = Math.max(0, now - Date.parse(at));
-  const [unit, ms] = UNITS.find(([, length]) => passed >= length) ?? ['minute', 60_000];
+  const [unit, ms] = unitOf(passed);
   const text = new Intl.RelativeTimeFormat(language, { numeric: 'auto' }).format(
     -Math.floor(passed / ms),
     unit,
   );
-  // The catalog has a space between numbers and Chinese characters.
-  return text.replace(/(\d)(\p{Script=Han})/u, '$1 $2');
+  return spaced(text);
 }
 
 /** Formats a duration: `340 ms`, `2.1 s`, `1 min 12 s`. */
@@ -60,4 +64,18 @@ export const rttText = (ms: number): string => `${ms < 10 ? ms.toFixed(1) : Math
 export function sizeText(bytes: number): string {
   if (bytes >= 1e10) return `${Math.round(bytes / 1e9)} GB`;
   return bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} kB` : `${(bytes / 1e6).toFixed(1)} MB`;
+}
+
+/** Formats a size for a glance: `640 MB`, `1.5 GB`, `71 GB`. */
+export function roughSize(bytes: number): string {
+  if (bytes >= 1e10 || bytes < 1e6) return sizeText(bytes);
+  return bytes < 1e9 ? `${Math.floor(bytes / 1e6)} MB` : `${(bytes / 1e9).toFixed(1)} GB`;
+}
+
+/** Formats a duration in its largest unit: `12 days`, `3 hours`. */
+export function roughDuration(ms: number, language: Language): string {
+  const [unit, length] = unitOf(ms);
+  return spaced(
+    Math.floor(ms / length).toLocaleString(language, { style: 'unit', unit, unitDisplay: 'long' }),
+  );
 }

@@ -1,4 +1,4 @@
-/** Reads a host's clock, disks, listeners and records with one script. */
+/** Reads a host's clock, disks, usage, listeners and records with one script. */
 
 import { API_PORT } from '../../../shared/consul/index.js';
 import { snapshotPaths } from '../../../shared/desired/index.js';
@@ -23,6 +23,7 @@ import { DISKS_SCRIPT, disksOf, dockerDiskScript, dockerFreeBytes } from '../../
 import { ADDRESSES_SCRIPT, LISTENERS_SCRIPT, parseAddresses, parseListeners } from '../../probes/network.js';
 import { hasPublicAddress } from '../../probes/reach.js';
 import { newestArchive, parseSnapshotFolder, snapshotFolderScript } from '../../probes/snapshot-folder.js';
+import { parseUsage, usageScript } from '../../probes/usage.js';
 import { directoryOf } from '../state/adoption-record.js';
 import { type Identity, PRINT_STATE, parseStateFile } from '../state/state-file.js';
 import { parseWork, printWork, readWork } from '../state/work-files.js';
@@ -30,7 +31,7 @@ import { isInDocker } from './containers.js';
 
 /**
  * Prints the clock, the disks, the state file if the user may read it, the result and time of the last daily snapshot, the listening
- * sockets and the addresses. Arguments: the state file, the snapshot unit, the snapshot directory, those of {@link DISKS_SCRIPT}, and the directory of the
+ * sockets, the addresses and the usage. Arguments: the state file, the snapshot unit, the snapshot directory, those of {@link DISKS_SCRIPT}, and the directory of the
  * adoption record.
  */
 const SCRIPT = `${CLOCK_SCRIPT}${SEARCH_PATH}
@@ -43,7 +44,7 @@ result=$(systemctl show -p Result "$2.service" 2>/dev/null | sed -n 's/^Result=/
 [ -r "$3" ] || stat -c 'snapshot-folder=%Y' -- "$3" 2>/dev/null
 ${snapshotFolderScript('"$3"')}(${LISTENERS_SCRIPT})
 ${ADDRESSES_SCRIPT}
-shift 3
+${usageScript()}shift 3
 ${DISKS_SCRIPT}[ ! -d "$4" ] || echo adopted=yes
 `;
 
@@ -168,6 +169,7 @@ export async function readHostHealth(
     ...(all.has('work') && { work: parseWork(all).map(summaryOf) }),
     disks: disksOf(all, isInDocker(own), dataDir),
     vitals: { clockOffsetMs: offset, latencyMs: received - sent, diskFreeBytes: dockerFreeBytes(all) },
+    usage: parseUsage(all),
     gone: state?.clusterId === id ? (state.gone ?? []) : [],
     ...(saves &&
       state?.clusterId === id &&

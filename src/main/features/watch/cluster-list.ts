@@ -8,6 +8,7 @@ import { type Alert, Alerts } from '../../../shared/live/alerts.js';
 import type { ClusterSummary, KnownCluster } from '../../../shared/live/cluster-summary.js';
 import { problem } from '../../../shared/live/problems.js';
 import type { LiveProblem } from '../../../shared/live/types.js';
+import { allWithHosts, type Hosts, withHosts } from '../../../shared/text/by-host.js';
 import { msg, type Text } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { ConnectorPrompts } from '../../host/types.js';
@@ -55,6 +56,17 @@ interface Entry {
   lastRun?: KnownCluster['lastRun'];
   running: AbortController | null;
 }
+
+const hostsOf = ({ datacenters }: Topology): Hosts =>
+  new Map(datacenters.flatMap(({ nodes }) => nodes.map(({ name, host }) => [name, host])));
+
+/** Notifications name a machine as its owner does. */
+const alertByHost = (alert: Alert, hosts: Hosts): Alert => ({
+  ...alert,
+  began: allWithHosts(alert.began, hosts),
+  ended: allWithHosts(alert.ended, hosts),
+  ...(alert.notes && { notes: allWithHosts(alert.notes, hosts) }),
+});
 
 /** Supervises the background watches, and stores which clusters are watched. */
 export class ClusterList {
@@ -152,13 +164,14 @@ export class ClusterList {
     entry.running = new AbortController();
     entry.error = null;
     const { signal } = entry.running;
+    const hosts = hostsOf(entry.topology);
     const emit = (alert: Alert): void => {
-      onAlert(this.#view(entry), alert);
+      onAlert(this.#view(entry), alertByHost(alert, hosts));
       // At worst, the problem is reported again after the next start.
       this.#keep().catch(() => undefined);
     };
     const onSummary = (summary: ClusterSummary): void => {
-      entry.summary = summary;
+      entry.summary = { ...summary, findings: summary.findings.map((one) => withHosts(one, hosts)) };
       entry.errorReported = false;
       this.#notify();
     };

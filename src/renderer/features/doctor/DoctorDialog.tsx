@@ -1,4 +1,5 @@
-import { useState } from 'react';
+import { useMemo, useState } from 'react';
+import { diagnosisByHost } from '../../../shared/doctor/by-host.js';
 import { isSameFinding } from '../../../shared/doctor/repairs/outcome.js';
 import type { ShownFinding } from '../../../shared/ipc/doctor.js';
 import { msg } from '../../../shared/text/index.js';
@@ -6,6 +7,7 @@ import { notify } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useAction } from '../../lib/tasks.js';
+import { useHosts } from '../../stores/machines.js';
 import { useIsAsking } from '../../stores/questions.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { Dialog } from '../../ui/dialogs.js';
@@ -30,7 +32,12 @@ export function DoctorDialog({ onClose, ...subject }: Subject & { onClose(): voi
       );
   });
   const hasDocument = subject.entered === undefined;
-  const { diagnosis, outcome } = shown ?? {};
+  const { diagnosis: read, outcome } = shown ?? {};
+  const hosts = useHosts();
+  const diagnosis = useMemo(
+    () => (read && hasDocument ? diagnosisByHost(read, hosts) : read),
+    [read, hasDocument, hosts],
+  );
   // A new diagnosis ends the choice.
   const repairing =
     chosen !== null && chosen.id === diagnosis?.id ? diagnosis.findings[chosen.index] : undefined;

@@ -60,7 +60,7 @@ export function Fault({ first, ...props }: FindingProps & { readonly first: bool
     <section className={styles.fault} data-first={first} data-testid={`fault-${code}`}>
       <header>
         <p className={styles.kind}>
-          <strong>{say(kind)}</strong> <code>{code}</code>
+          <strong>{say(kind)}</strong>
         </p>
         <h3>
           <Sentence text={message} />
@@ -166,6 +166,10 @@ export function Facts(props: FactsProps) {
             <RemedyButtons remedies={remedies} />
           </LeavesDialog>
         )}
+      </dd>
+      <dt>{say(msg`Code{#finding}`)}</dt>
+      <dd>
+        <code className={styles.code}>{props.finding.code}</code>
       </dd>
     </dl>
   );

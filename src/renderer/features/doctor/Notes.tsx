@@ -29,8 +29,7 @@ export function Notes({ notes, ...shared }: NotesProps) {
               <details className={styles.folded}>
                 <summary>
                   <span>
-                    <Sentence text={note.likely ? msg`Likely: ${note.message}` : note.message} />{' '}
-                    <code className={styles.code}>{note.code}</code>
+                    <Sentence text={note.likely ? msg`Likely: ${note.message}` : note.message} />
                   </span>
                   <ChevronRight size={14} aria-hidden />
                 </summary>

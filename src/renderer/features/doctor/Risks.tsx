@@ -56,8 +56,7 @@ export function Risks({ risks, muted, ...shared }: RisksProps) {
               <details className={styles.folded}>
                 <summary>
                   <span>
-                    <Sentence text={risk.likely ? msg`Likely: ${risk.message}` : risk.message} />{' '}
-                    <code className={styles.code}>{risk.code}</code>
+                    <Sentence text={risk.likely ? msg`Likely: ${risk.message}` : risk.message} />
                   </span>
                   <ChevronRight size={14} aria-hidden />
                 </summary>

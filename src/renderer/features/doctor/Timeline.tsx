@@ -27,6 +27,9 @@ function axisOf({ since, asOf, episodes, operations, logs }: HistorySummary): re
   return [Math.max(earliest, Date.parse(since)), end];
 }
 
+/** What has ended is no warning. */
+const markOf = ({ operation, ongoing }: Episode) => (operation ? 'own' : ongoing ? 'ongoing' : 'ended');
+
 /** Shows the episodes of the last day and Raftyard's own operations on one axis. */
 export function Timeline({ history }: { readonly history: HistorySummary }) {
   const say = useSay();
@@ -41,13 +44,16 @@ export function Timeline({ history }: { readonly history: HistorySummary }) {
   const tickOf = (at: number): string => (isToday(at) ? shortTimeText : dateTimeText)(at, language);
   const percent = (at: string): number =>
     Math.min(100, Math.max(0, (100 * (Date.parse(at) - start)) / (end - start)));
-  const track = (mark: 'episode' | 'own', { first, last }: Span): ReactNode => (
+  const track = (mark: 'ongoing' | 'ended' | 'own', spans: readonly Span[]): ReactNode => (
     <span className={own.track} aria-hidden>
-      <span
-        className={own.mark}
-        data-mark={mark}
-        style={{ left: `${percent(first)}%`, width: `${percent(last) - percent(first)}%` }}
-      />
+      {spans.map(({ first, last }) => (
+        <span
+          key={first}
+          className={own.mark}
+          data-mark={mark}
+          style={{ left: `${percent(first)}%`, width: `${percent(last) - percent(first)}%` }}
+        />
+      ))}
     </span>
   );
   return (
@@ -69,7 +75,7 @@ export function Timeline({ history }: { readonly history: HistorySummary }) {
             <Paged items={episodes} step={ROWS_PER_PAGE} as="li">
               {(episode) => (
                 <EpisodeRow key={episodes.indexOf(episode)} episode={episode} timeOf={timeOf}>
-                  {track(episode.operation ? 'own' : 'episode', episode)}
+                  {track(markOf(episode), episode.occurrences ?? [episode])}
                 </EpisodeRow>
               )}
             </Paged>
@@ -79,7 +85,7 @@ export function Timeline({ history }: { readonly history: HistorySummary }) {
                   <span className={own.minor}>
                     {timeOf(run.first)} · {say(operationLabel(run))}
                   </span>
-                  {track('own', run)}
+                  {track('own', [run])}
                 </li>
               )}
             </Paged>

@@ -24,13 +24,13 @@ const LAYOUTS = [
     layout: 'automatic',
     picture: <TemplatePicture servers={3} clients={2} />,
     title: msg`Automatic`,
-    text: msg`Three servers, then clients.`,
+    text: msg`Three hosts store Consul’s data.`,
   },
   {
     layout: 'one',
     picture: <TemplatePicture servers={1} />,
-    title: msg`One server`,
-    text: msg`No redundancy.`,
+    title: msg`One Consul server`,
+    text: msg`One host stores it, without redundancy.`,
   },
   {
     layout: 'empty',

@@ -28,7 +28,7 @@ export function VersionField({ value, onChange }: VersionFieldProps) {
   const unsupported = image !== undefined && isOutOfSupport(versionNamed(image)) === true;
   const isUntestedDefault = advice?.recommended === true && !advice.tested;
   const text = isUntestedDefault
-    ? msg`This version has the latest security fixes, but is untested with Raftyard.`
+    ? msg`Keep this version if unsure: only it gets security fixes. It is untested with Raftyard.`
     : advice?.text;
   const Icon = unsupported ? TriangleAlert : advice?.tested === true ? CircleCheck : Info;
   return (
@@ -64,7 +64,7 @@ export function VersionField({ value, onChange }: VersionFieldProps) {
           )}{' '}
           {advice?.tested === false && (
             <button type="button" onClick={() => onChange(NEWEST_TESTED)}>
-              {say(msg`Use ${NEWEST_TESTED} (partly tested)`)}
+              {say(msg`Use ${NEWEST_TESTED} (partly tested, no fixes)`)}
             </button>
           )}
         </span>

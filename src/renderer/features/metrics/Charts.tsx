@@ -19,6 +19,7 @@ import {
 import { type Message, msg, numberText, shortTimeText } from '../../../shared/text/index.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { useLive } from '../../stores/live.js';
+import { useHosts } from '../../stores/machines.js';
 import { whyEmpty } from './empty.js';
 import styles from './metrics.module.css';
 
@@ -56,6 +57,7 @@ const axisWidth = (_: UPlot, labels: readonly string[] | null): number =>
 export function Charts({ datacenter: { name, nodes } }: { readonly datacenter: LiveDatacenter }) {
   const say = useSay();
   const all = useLive((state) => state.samples);
+  const hosts = useHosts();
   const [chosen, setChoice] = useState(SERVERS);
   const connection = useLive(({ liveState }) => liveState?.connection);
   // An address has the metrics of one agent at most.
@@ -84,7 +86,7 @@ export function Charts({ datacenter: { name, nodes } }: { readonly datacenter: L
   const charts = useMemo(() => {
     const lines = (shown === '' ? [] : shown.split(',')).map((node, index) => ({
       name: node,
-      label: node,
+      label: hosts.get(node) ?? node,
       colour: NODE_COLOURS[index] ?? 'muted',
     }));
     return [
@@ -94,7 +96,7 @@ export function Charts({ datacenter: { name, nodes } }: { readonly datacenter: L
         lines: STATES[chart].map(([name, colour, label]) => ({ name, label: say(label), colour })),
       })),
     ];
-  }, [shown, ofClients, partial, say]);
+  }, [shown, ofClients, partial, say, hosts]);
   return (
     <>
       <div className={styles.head}>
@@ -107,14 +109,13 @@ export function Charts({ datacenter: { name, nodes } }: { readonly datacenter: L
             size="xs"
             searchable
             limit={50}
-            aria-label={say(msg`Nodes in the charts`)}
+            aria-label={say(msg`Hosts in the charts`)}
             value={choice}
             onChange={choose}
             data={[
               { value: SERVERS, label: say(msg`All servers`) },
               ...(clients.length === 0 ? [] : [{ value: CLIENTS, label: say(msg`Compare clients`) }]),
-              ...servers,
-              ...clients,
+              ...[...servers, ...clients].map((node) => ({ value: node, label: hosts.get(node) ?? node })),
             ]}
           />
         )}

@@ -1,12 +1,9 @@
-/** The lists of the Overview: nodes, services and events. */
+/** The lists of the Overview: services and events. */
 
-import { Crown } from 'lucide-react';
 import type { Outline } from '../../../shared/live/outline.js';
 import { msg, nameList } from '../../../shared/text/index.js';
-import { showPlan } from '../../commands/commands.js';
 import { showContainers } from '../../commands/containers.js';
 import { addService, openService, openServicesTab } from '../../commands/pages.js';
-import { showPlace } from '../../commands/remedies.js';
 import { useSay, useTime } from '../../i18n/index.js';
 import { useCan, useUnavailable } from '../../stores/connection.js';
 import { useLive } from '../../stores/live.js';
@@ -14,10 +11,7 @@ import { machineOf } from '../../stores/machines.js';
 import { useUi } from '../../stores/ui.js';
 import { Address } from '../../ui/Address.js';
 import { EventText, eventLine } from '../../ui/events.js';
-import { Machine } from '../../ui/Machine.js';
-import { NodeActions } from '../../ui/NodeActions.js';
 import { useLeaderless } from '../../ui/NoLeader.js';
-import { STATE_WORDS } from '../../ui/node-states.js';
 import { Dot } from '../../ui/parts.js';
 import { serviceTone, tallyTexts } from '../../ui/service-states.js';
 import { Action, Card } from './Card.js';
@@ -25,89 +19,11 @@ import { FirstService } from './FirstService.js';
 import styles from './overview.module.css';
 
 const MAX_EVENTS = 6;
-const ROW_ACTIONS = ['start', 'restart', 'stop', 'logs'] as const;
 
 interface ListProps {
   readonly state: Outline;
   /** false: the state is the last known one, and is shown without color. */
   readonly current: boolean;
-}
-
-export function Nodes({ state, current }: ListProps) {
-  const say = useSay();
-  const total = state.servers + state.clients;
-  const several = state.datacenters > 1;
-  const mixed = state.versions.length > 1;
-  const canRestart = useCan('restart') && current;
-  if (total === 0) return null;
-  return (
-    <Card
-      title={say(msg`Nodes`)}
-      count={total}
-      testId="overview-nodes"
-      actions={
-        canRestart && <Action label={msg`Restart all agents…`} run={() => showPlan({ restart: {} })} />
-      }
-    >
-      <table className={styles.nodes}>
-        <thead>
-          <tr>
-            <th>{say(msg`Name`)}</th>
-            <th>{say(msg`Status`)}</th>
-            <th>{say(msg`Role`)}</th>
-            {several && <th>{say(msg`Datacenter`)}</th>}
-            <th>{say(msg`Address`)}</th>
-            {mixed && <th>{say(msg`Version`)}</th>}
-            <th>
-              <span className="visually-hidden">{say(msg`Actions`)}</span>
-            </th>
-          </tr>
-        </thead>
-        <tbody>
-          {state.nodes.map((node) => {
-            const { tone, text } = STATE_WORDS[node.state];
-            return (
-              <tr key={`${node.datacenter}/${node.name}`} data-testid={`overview-${node.name}`}>
-                <td>
-                  <button
-                    type="button"
-                    className={styles.link}
-                    onClick={() => showPlace({ datacenter: node.datacenter, node: node.name })}
-                  >
-                    <Machine node={node.name} />
-                  </button>
-                </td>
-                <td>
-                  <span className={styles.status}>
-                    <Dot tone={current ? tone : 'muted'} /> {say(text)}
-                    {node.state === 'leader' && <Crown size={14} aria-hidden />}
-                  </span>
-                </td>
-                <td>{say(node.role === 'server' ? msg`Server` : msg`Client`)}</td>
-                {several && <td>{node.datacenter}</td>}
-                <td className="mono">{node.address}</td>
-                {mixed && <td>{node.version}</td>}
-                <td>
-                  {current && (
-                    <NodeActions datacenter={node.datacenter} node={node.name} only={ROW_ACTIONS} />
-                  )}
-                </td>
-              </tr>
-            );
-          })}
-        </tbody>
-      </table>
-      {total > state.nodes.length && (
-        <div className={styles.more}>
-          <Action
-            variant="subtle"
-            label={msg`Show all ${total} nodes`}
-            run={() => useUi.getState().show('topology')}
-          />
-        </div>
-      )}
-    </Card>
-  );
 }
 
 /** Says why the services may be incomplete or out of date, or how to add the first one. */

@@ -3,7 +3,7 @@ import { useState } from 'react';
 import type { Health } from '../../../shared/doctor/headline.js';
 import type { Outline } from '../../../shared/live/outline.js';
 import { isLackOfSnapshots } from '../../../shared/live/rules/backups.js';
-import { dateTimeText, msg, plural, serversIn } from '../../../shared/text/index.js';
+import { dateTimeText, msg, plural } from '../../../shared/text/index.js';
 import { diagnose } from '../../commands/doctor.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { useCan, useOffers, useOtherCluster } from '../../stores/connection.js';
@@ -20,7 +20,8 @@ import { FOLDED_LINES, NotChecked, ProblemList } from '../../ui/ProblemList.js';
 import { Connect, NotWatching } from '../../ui/parts.js';
 import { useAppliedTopology } from './applied.js';
 import { Card } from './Card.js';
-import { Events, Nodes, Services } from './Lists.js';
+import { Hosts } from './Hosts.js';
+import { Events, Services } from './Lists.js';
 import { offeredBy } from './offered.js';
 import styles from './overview.module.css';
 import { Adoption, Limits } from './Reach.js';
@@ -29,6 +30,7 @@ import { Tiles } from './Tiles.js';
 import { ServiceTable } from './table/index.js';
 import { TablePanel } from './table/Panel.js';
 import { useTopics } from './topics.js';
+import { WatchButton } from './WatchButton.js';
 
 /** Shows the state of a running cluster, what needs attention, and the actions of daily work. */
 export function OverviewView() {
@@ -80,7 +82,7 @@ function Running({ state, current }: { readonly state: Outline; readonly current
               ) : (
                 <ServiceTable state={state} liveState={tableState} />
               )}
-              <Nodes state={state} current={current} />
+              <Hosts state={state} current={current} hasTable={hasTable} />
             </div>
             <Limits />
           </div>
@@ -118,14 +120,14 @@ function Headline({ state, unfinished }: { readonly state: Outline; readonly unf
   const lastKnown = useLastKnown();
   const watching = useLive((live) => live.watching);
   const { servers, clients, datacenters, at } = state;
+  const hosts = servers + clients;
   const Icon = lastKnown === null ? ICONS[health.tone] : History;
   const address = useDocument(({ valid }) => valid?.topology.connection?.address);
   const otherCluster = useOtherCluster();
   const facts = [
     address,
     state.health === 'unknown' && !otherCluster && say(msg`Part of the cluster cannot be seen`),
-    servers > 0 && say(serversIn(servers)),
-    clients > 0 && say(plural(clients, msg`1 client`, msg`${clients} clients`)),
+    hosts > 0 && say(plural(hosts, msg`1 host`, msg`${hosts} hosts`)),
     datacenters > 1 && say(msg`${datacenters} datacenters`),
     lastKnown === null ? health.asOf : `${lastKnown.age} (${dateTimeText(at, language)})`,
     lastKnown !== null && watching && health.text,
@@ -140,6 +142,7 @@ function Headline({ state, unfinished }: { readonly state: Outline; readonly unf
         <p>{facts.filter(Boolean).join(' · ')}</p>
       </div>
       {!watching && <Connect />}
+      <WatchButton />
       <Diagnose
         urgent={watching && lastKnown === null && (health.tone === 'bad' || health.tone === 'warn')}
       />
@@ -162,14 +165,13 @@ function Problems({
 }) {
   const say = useSay();
   const [isExpanded, setExpanded] = useState(false);
-  const { count, problems, pending, failedChecks, findings } = useProblems();
-  if (count + problems.length + pending.length === 0) return null;
-  const lines = problems.length + failedChecks.length + findings.length + Math.min(pending.length, 1);
-  const hidden = lines - FOLDED_LINES;
+  const { count, tone } = useProblems();
+  if (count === 0) return null;
+  const hidden = count - FOLDED_LINES;
   const expand = hidden > 0 ? msg`Show ${hidden} more` : msg`Expand`;
   return (
     <Card
-      title={say(count > 0 ? msg`Problems` : msg`Notes`)}
+      title={say(tone === 'muted' ? msg`Notes` : msg`Problems`)}
       count={count}
       actions={
         folds && (

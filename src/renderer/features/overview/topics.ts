@@ -82,7 +82,7 @@ export function useTopics(state: Outline, current: boolean): Topic[] {
     {
       id: 'tolerance',
       icon: ShieldCheck,
-      title: msg`Failure tolerance`,
+      title: msg`Consul’s failure tolerance`,
       fact: noRaft && state.weakest === null ? unavailable(noRaft) : toleranceFact(state),
       actions: [],
     },
@@ -98,7 +98,7 @@ export function useTopics(state: Outline, current: boolean): Topic[] {
     {
       id: 'snapshot',
       icon: DatabaseBackup,
-      title: msg`Last snapshot`,
+      title: msg`Last Consul snapshot`,
       lacksSnapshot: backups.own.length === 0,
       fact: noSnapshots && backups.own.length === 0 ? unavailable(noSnapshots) : snapshot,
       actions: [
@@ -126,7 +126,13 @@ function useConnectionTopics(current: boolean): Topic[] {
       fact: connectionFact(connection),
       actions: [],
     },
-    { id: 'access', icon: KeyRound, title: msg`Access`, fact: tokenFact(connection, limits), actions: [] },
+    {
+      id: 'access',
+      icon: KeyRound,
+      title: msg`Access to Consul`,
+      fact: tokenFact(connection, limits),
+      actions: [],
+    },
     {
       id: 'management',
       icon: Wrench,
@@ -160,7 +166,7 @@ function useSecurityTopics(state: Outline, current: boolean, kit: Kit): Topic[] 
     {
       id: 'access',
       icon: KeyRound,
-      title: msg`Access`,
+      title: msg`Access to Consul`,
       fact: accessFact(acl, applications),
       actions: [
         { task: 'connect-application', label: msg`Connect an application…`, run: connectApplication },
@@ -169,7 +175,7 @@ function useSecurityTopics(state: Outline, current: boolean, kit: Kit): Topic[] 
     {
       id: 'certificates',
       icon: FileBadge,
-      title: msg`Certificates`,
+      title: msg`Consul’s certificates`,
       fact: renewalWaits ? { ...certificate, note: DATA_FIRST } : certificate,
       actions: renewalWaits ? [] : certificate.tone !== undefined ? [renew] : tls ? [] : [secure],
     },
@@ -199,6 +205,6 @@ function useSnapshotFact({ own: [latest], unread, complete, connected, error }: 
   if (!complete && error === null) return { value: '…', note: msg`Listing snapshots…` };
   if (error !== null) return { value: msg`Unknown`, note: error.message };
   return connected && unread.length === 0
-    ? { value: msg`None yet`, note: msg`Back up, so that you can restore lost data.`, tone: 'warn' }
+    ? { value: msg`None yet`, note: msg`Back up, so that you can restore Consul’s data.`, tone: 'warn' }
     : { value: msg`None found`, note: msg`Snapshots on some hosts were not checked.` };
 }

@@ -3,6 +3,7 @@
 import { Settings } from 'lucide-react';
 import type { Operation } from '../../../shared/availability.js';
 import { type Message, msg } from '../../../shared/text/index.js';
+import { setWatched } from '../../commands/background-watch.js';
 import { planGoingBack, runCommand, runOnCanvas, showPlan } from '../../commands/commands.js';
 import {
   askAdoption,
@@ -112,7 +113,7 @@ export function appEntries(): readonly Entry[] {
 
 /** Returns the actions on the open cluster. Those that cannot run now are included, with the reason. */
 export function clusterActions(): readonly Entry[] {
-  const { shown, text } = useDocument.getState();
+  const { shown, text, path, valid } = useDocument.getState();
   const { gossip, tls, acl } = shown.draft.secure;
   const { watching } = useLive.getState();
   const { invalid, busy, unusable, offline } = obstacles();
@@ -128,6 +129,15 @@ export function clusterActions(): readonly Entry[] {
       unavailable: watching ? msg`Already connected` : unusable,
       suggested: true,
     }),
+    action(
+      msg`Watch`,
+      () => void setWatched({ path: path ?? '', name: valid?.topology.name ?? '' }, true).catch(notifyError),
+      msg`notifications notify alerts background tray{#synonyms}`,
+      {
+        detail: msg`Turn notifications on`,
+        unavailable: path === null ? msg`Save the document first` : unusable,
+      },
+    ),
     ...(!offers().hosts
       ? [
           action(msg`Edit connection…`, editConnection, msg`address token TLS certificate{#synonyms}`),
@@ -175,9 +185,9 @@ export function clusterActions(): readonly Entry[] {
       unavailable: busy('adopt'),
     }),
     action(
-      msg`Restart all agents…`,
+      msg`Restart Consul on all hosts…`,
       () => showPlan({ restart: {} }),
-      msg`rolling systemctl package{#synonyms}`,
+      msg`agents rolling systemctl package{#synonyms}`,
       { unavailable: busy('restart') },
     ),
     action(msg`Add hosts…`, dialog({ kind: 'add-hosts' }), msg`new node server client machine{#synonyms}`, {

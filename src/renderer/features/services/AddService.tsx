@@ -4,8 +4,10 @@ import { containerExample } from '../../../shared/capabilities/registrar/labels/
 import { isResolvableLabel } from '../../../shared/live/index.js';
 import { msg, nameList } from '../../../shared/text/index.js';
 import { allNodes, type Topology } from '../../../shared/topology/index.js';
+import { isHostName } from '../../../shared/values/index.js';
 import { useSay } from '../../i18n/index.js';
 import { useLive } from '../../stores/live.js';
+import { useUi } from '../../stores/ui.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { Labels } from '../../ui/container/ContainerLabels.js';
 import { FormDialog } from '../../ui/dialogs.js';
@@ -15,6 +17,7 @@ import { ServiceDialog } from './ServiceDialog.js';
 export function AddService({ topology, onClose }: { readonly topology: Topology; onClose(): void }) {
   const say = useSay();
   const [name, setName] = useState('');
+  const [publicName, setPublicName] = useState('');
   const [isContainer, setContainer] = useState(topology.registerContainers !== undefined);
   const busyHost = useLive(({ liveState }) => liveState?.optInHosts?.[0]?.host);
   const [chosenHost, setHost] = useState<string | null>(null);
@@ -22,6 +25,11 @@ export function AddService({ topology, onClose }: { readonly topology: Topology;
   if (!isContainer) return <ServiceDialog topology={topology} name={name} onClose={onClose} />;
   const allowed = topology.registerContainers?.services;
   const isValid = isResolvableLabel(name);
+  const hostLabel = isHostName(publicName) ? [`SERVICE_CHECK_HTTP_HOST=${publicName}`] : [];
+  const showPrivatePorts = (): void => {
+    onClose();
+    useUi.getState().goToField(['privatePorts']);
+  };
   return (
     <FormDialog title={msg`Add a service`} onClose={onClose}>
       <div>
@@ -34,6 +42,18 @@ export function AddService({ topology, onClose }: { readonly topology: Topology;
           error={name !== '' && !isValid && say(msg`The service’s name is not valid in DNS.`)}
           onChange={(event) => setName(event.currentTarget.value.trim())}
         />
+        <TextInput
+          label={say(msg`Public host name (optional)`)}
+          description={say(msg`Django, Rails and others reject a check without their site’s name.`)}
+          placeholder="shop.example.com"
+          value={publicName}
+          error={
+            publicName !== '' &&
+            hostLabel.length === 0 &&
+            say(msg`Enter only a host name, without https:// or a path.`)
+          }
+          onChange={(event) => setPublicName(event.currentTarget.value.trim())}
+        />
         {busyHost !== undefined && (
           <Select
             label={say(msg`Host`)}
@@ -42,10 +62,10 @@ export function AddService({ topology, onClose }: { readonly topology: Topology;
             onChange={setHost}
           />
         )}
-        <Labels host={host} labels={containerExample(isValid ? name : undefined).labels} />
+        <Labels host={host} labels={[...containerExample(isValid ? name : undefined).labels, ...hostLabel]} />
         <p className="muted">
           {say(
-            msg`Anyone who reaches the host can use a published port. To prevent that, first add it under Topology → Network → Private ports.`,
+            msg`Anyone who reaches the host can use a published port. To prevent that, first add it to the private ports.`,
           )}
         </p>
       </div>
@@ -56,6 +76,7 @@ export function AddService({ topology, onClose }: { readonly topology: Topology;
           onClick={() => setContainer(false)}
           data-testid="without-labels"
         />
+        <ActionButton label={msg`Private ports…`} onClick={showPrivatePorts} />
         <ActionButton label={msg`Close`} onClick={onClose} />
       </div>
     </FormDialog>

@@ -4,8 +4,9 @@ import { Fragment, useState } from 'react';
 import { type KnownCluster, stateOf } from '../../../shared/live/index.js';
 import { ago, dateText, msg, serversIn } from '../../../shared/text/index.js';
 import { labelKind } from '../../../shared/values/index.js';
+import { setWatched } from '../../commands/background-watch.js';
 import { openFile } from '../../commands/files.js';
-import { notify, notifyError } from '../../commands/notify.js';
+import { notifyError } from '../../commands/notify.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useKnownClusters } from '../../lib/known-clusters.js';
@@ -62,13 +63,7 @@ function Card({ cluster }: { readonly cluster: KnownCluster }) {
         ? stateOf(cluster)
         : lastRunLabels(ago(lastRun.at, Date.now(), language))[lastRun.outcome];
   const [finding, ...more] = error === null ? (summary?.findings ?? []) : [error];
-  const setWatch = async (on: boolean): Promise<void> => {
-    await call('cluster-list:watch', { path, on });
-    if (on)
-      notify(
-        msg`${name} is watched in the background until you quit Raftyard, even when the window is closed.`,
-      );
-  };
+  const setWatch = (on: boolean) => setWatched(cluster, on);
   return (
     <li
       className={styles.cluster}
@@ -141,12 +136,12 @@ function Facts({ cluster: { summary, datacenters, address } }: { readonly cluste
       : ([
           [msg`Leader`, summary.leaders.join(', ') || null],
           [msg`Consul`, summary.versions.join(', ') || null],
-          [msg`Can lose`, summary.tolerates === null ? null : say(serversIn(summary.tolerates))],
+          [msg`Consul can lose`, summary.tolerates === null ? null : say(serversIn(summary.tolerates))],
           [
-            msg`Certificates`,
+            msg`Consul’s certificates`,
             summary.certificateEnds && say(msg`until ${dateText(summary.certificateEnds, language)}`),
           ],
-          [msg`Last snapshot`, summary.savedAt && ago(summary.savedAt, Date.now(), language)],
+          [msg`Last Consul snapshot`, summary.savedAt && ago(summary.savedAt, Date.now(), language)],
         ] as const);
   return (
     <dl className={styles.facts}>

@@ -17,6 +17,7 @@ import {
   type Past,
   pastsOf,
   quoteOf,
+  type Span,
   seriesOf,
   spanOf,
   spanOfRun,
@@ -40,6 +41,8 @@ export interface Episode {
   /** ISO 8601 */
   readonly first: string;
   readonly last: string;
+  /** The separate times between `first` and `last` at which it happened; absent if there was only one. */
+  readonly occurrences?: readonly { readonly first: string; readonly last: string }[];
   /** The number of exits, absences, elections, failures of a check, or log lines. */
   readonly count: number;
   /** Present if it has not ended. */
@@ -68,6 +71,19 @@ const scoreOf = ({ weight, first, last, count, run }: Placed): number =>
 const heaviest = (all: readonly [Placed, ...Placed[]]): Placed =>
   all.reduce((best, one) => (scoreOf(one) > scoreOf(best) ? one : best));
 
+const spansOf = (draft: Draft): readonly Span[] => draft.occurrences ?? [draft];
+
+const datesOf = ({ first, last }: Span) => ({
+  first: new Date(first).toISOString(),
+  last: new Date(Math.max(first, last)).toISOString(),
+});
+
+/** Times that overlap, such as an absence and the election that it caused, are one occurrence. */
+function occurrencesOf(draft: Draft): Pick<Episode, 'occurrences'> {
+  const separate = seriesOf(spansOf(draft), 0).map(spanOf);
+  return separate.length > 1 ? { occurrences: separate.map(datesOf) } : {};
+}
+
 function merged(all: readonly [Placed, ...Placed[]]): Placed {
   const lead = heaviest(all);
   if (all.length === 1) return lead;
@@ -76,6 +92,7 @@ function merged(all: readonly [Placed, ...Placed[]]): Placed {
   return {
     ...lead,
     ...spanOf(all),
+    occurrences: all.flatMap(spansOf),
     count: isSame ? totalOf(all) : all.length,
     others: [...new Set(all.flatMap(({ node, others = [] }) => [node, ...others]))].filter(
       (node) => node !== lead.node,
@@ -160,27 +177,15 @@ export function episodesOf(c: Case, history: HistoryEvidence): Episode[] {
     (best, one) => (best && scoreOf(best) > scoreOf(one) ? best : one),
     undefined,
   );
-  return [...(lead ? [lead] : []), ...episodes.filter((one) => one !== lead)].map(
-    ({
-      kind,
-      datacenter,
-      node,
-      others = [],
-      first,
-      last,
-      count,
-      ongoing,
-      run,
-      message,
-      details,
-      quotes,
-    }) => ({
+  return [...(lead ? [lead] : []), ...episodes.filter((one) => one !== lead)].map((placed) => {
+    const { kind, datacenter, node, others = [], count, ongoing, run, message, details, quotes } = placed;
+    return {
       kind,
       datacenter,
       node,
       others,
-      first: new Date(first).toISOString(),
-      last: new Date(Math.max(first, last)).toISOString(),
+      ...datesOf(placed),
+      ...occurrencesOf(placed),
       count,
       ...(ongoing && { ongoing }),
       ...(run && { operation: { name: run.operation, who: run.who } }),
@@ -190,6 +195,6 @@ export function episodesOf(c: Case, history: HistoryEvidence): Episode[] {
         .filter(({ isInMessage }) => !isInMessage)
         .slice(0, MAX_QUOTES)
         .map(quoteOf),
-    }),
-  );
+    };
+  });
 }

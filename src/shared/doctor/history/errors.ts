@@ -1,6 +1,6 @@
 /** Gives each error to the episode that caused it, and makes episodes of the rest. */
 import { groupBy } from '../../group-by.js';
-import { type Message, msg, namesOr, plural } from '../../text/index.js';
+import { asAgent, asNode, type Message, msg, namesOr, plural } from '../../text/index.js';
 import { isWarning, lineKey } from './equal-lines.js';
 import {
   type Draft,
@@ -66,7 +66,7 @@ const foldedByText = (events: readonly Event[]): Event[] =>
 
 /** Returns the sentence about a line that agents logged so often. */
 function loggedText(nodes: readonly string[], count: number, text: string): Message {
-  const who = namesOr(nodes, msg`${nodes.length} agents`);
+  const who = asAgent(namesOr(nodes, msg`${nodes.length} agents`));
   return isWarning(text)
     ? plural(
         count,
@@ -130,7 +130,7 @@ function ofErrors(past: Past, events: readonly [Event, ...Event[]]): Draft[] {
       count,
       ongoing,
       weight: weightOf(lead, count, ongoing),
-      message: meaning === undefined ? logged : msg`on ${node}, ${meaning}; ${logged}`,
+      message: meaning === undefined ? logged : msg`on ${asNode(node)}, ${meaning}; ${logged}`,
       details: [],
       quotes: [{ ...lead, isInMessage: true }, ...others],
     },

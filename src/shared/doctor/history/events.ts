@@ -60,6 +60,8 @@ export interface Draft extends Span {
   readonly others?: readonly string[];
   readonly count: number;
   readonly ongoing: boolean;
+  /** The times at which it happened; absent if that was all of its span. */
+  readonly occurrences?: readonly Span[];
   /** How much it mattered; see {@link WEIGHT}. */
   readonly weight: number;
   /** Equal for the recurrences of an episode. Absent if it has its recurrences in it. */

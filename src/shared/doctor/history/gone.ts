@@ -2,7 +2,7 @@
 import { groupBy } from '../../group-by.js';
 import { instanceLabel } from '../../live/instance-label.js';
 import { visibleIn } from '../../reading.js';
-import { msg } from '../../text/index.js';
+import { asNode, msg } from '../../text/index.js';
 import type { Case } from '../rules/case.js';
 import { type Draft, type Event, isWithin, type Past, WEIGHT } from './events.js';
 
@@ -61,8 +61,8 @@ export function goneIn(c: Case, past: Past): Draft[] {
         ongoing: false,
         weight: WEIGHT.warning,
         message: isWhole
-          ? msg`${name} is gone: it was deregistered on ${node}, and no instance of that name remains`
-          : msg`${name} was deregistered on ${node}; whether other instances remain is unknown`,
+          ? msg`${name} is gone: it was deregistered on ${asNode(node)}, and no instance of that name remains`
+          : msg`${name} was deregistered on ${asNode(node)}; whether other instances remain is unknown`,
         details: [],
         quotes: [removal],
       };

@@ -2,7 +2,7 @@
 import { groupBy } from '../../group-by.js';
 import type { LogEntry } from '../../live/inspection.js';
 import { visibleIn } from '../../reading.js';
-import { english, msg, namesOr } from '../../text/index.js';
+import { asNode, english, msg, namesOr } from '../../text/index.js';
 import { isFault } from '../codes.js';
 import { type Agent, type Case, type Cause, observed, placeOfAgent, SLACK_MS } from '../rules/case.js';
 import { equalErrors, isWarning, lineKey } from './equal-lines.js';
@@ -65,7 +65,7 @@ export function repeatingErrors(c: Case): Cause[] {
     .map((equal) => {
       const [{ agent, text }] = equal;
       const nodes = equal.map((one) => one.agent.node);
-      const who = namesOr(nodes, msg`${nodes.length} agents`);
+      const who = asNode(namesOr(nodes, msg`${nodes.length} agents`));
       return {
         ...placeOfAgent(agent),
         ...(nodes.length > 1 && { nodes }),

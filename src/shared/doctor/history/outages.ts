@@ -1,5 +1,5 @@
 /** Makes one episode of an agent's absence, the absences that began with it, and the elections that followed. */
-import { type Message, msg, namesOr } from '../../text/index.js';
+import { asAgent, asNode, type Message, msg, namesOr } from '../../text/index.js';
 import { type Absence, type AbsenceCause, absencesIn, wasSilent } from './absences.js';
 import { type Election, electionsIn } from './elections.js';
 import { isError } from './equal-lines.js';
@@ -58,9 +58,9 @@ const SIGNALS: Readonly<Record<string, string>> = {
   15: 'SIGTERM',
 };
 
-const agentsIn = (names: readonly string[]) => namesOr(names, msg`${names.length} agents`);
+const agentsIn = (names: readonly string[]) => asNode(namesOr(names, msg`${names.length} agents`));
 
-function causeText(absence: Absence, who: Message | string): Message {
+function causeText(absence: Absence, who: Message): Message {
   const { cause, code = '', witnesses } = absence;
   const time = lengthOf(absence);
   const texts: Record<AbsenceCause, Message> = {
@@ -98,10 +98,10 @@ function electionText({ datacenter }: Past, elections: readonly Election[]): Mes
   const time = lengthOf({ first: 0, last: leaderlessMs(elections) });
   if (last.leader === undefined) return msg`${datacenter} has had no leader for ${lengthOf(last)}`;
   if (elections.length > 1)
-    return msg`${datacenter} had no leader for ${time} in ${elections.length} elections, of which ${last.leader} won the last`;
+    return msg`${datacenter} had no leader for ${time} in ${elections.length} elections, of which ${asNode(last.leader)} won the last`;
   return last.last - last.first < 500
-    ? msg`${last.leader} was elected`
-    : msg`${datacenter} had no leader for ${time}, until ${last.leader} was elected`;
+    ? msg`${asNode(last.leader)} was elected`
+    : msg`${datacenter} had no leader for ${time}, until ${asNode(last.leader)} was elected`;
 }
 
 const leaderlessMs = (elections: readonly Election[]): number =>
@@ -163,7 +163,7 @@ function ofAbsences(
   const wasLeader = ({ node: name, first }: Absence): boolean =>
     elections.some((one) => one.previous === name && isWithin(first, one, BEFORE_MS, 0));
   const textOf = (one: Absence): Message =>
-    causeText(one, wasLeader(one) ? msg`the leader ${one.node}` : one.node);
+    causeText(one, wasLeader(one) ? msg`the leader ${asNode(one.node)}` : asAgent(one.node));
   // An agent that left and could not join again is known only by the errors of the others.
   const isExplained = EXPLAINED.has(cause) && !(cause === 'left' && origin.exits === 0);
   const earlier = isExplained ? undefined : errorBefore(past, node, origin, origin.exits === 0);
@@ -179,6 +179,7 @@ function ofAbsences(
     node,
     others: others.map((one) => one.node),
     ...spanOf([...absences, ...elections]),
+    occurrences: [...absences, ...elections],
     count: Math.max(1, exits),
     ongoing: absences.some(({ ongoing }) => ongoing) || elections.some(({ leader }) => leader === undefined),
     weight: weightOf(absences, elections),
@@ -193,7 +194,7 @@ function ofAbsences(
     details: [
       ...others.slice(2).map(textOf),
       ...(witnesses.length > 0 && cause !== 'isolated'
-        ? [msg`${agentsIn(witnesses)} marked ${node} as failed`]
+        ? [msg`${agentsIn(witnesses)} marked ${asNode(node)} as failed`]
         : []),
     ],
     quotes: [...new Set([words, earlier])].flatMap((one) =>
@@ -211,16 +212,17 @@ function ofElections(past: Past, elections: readonly [Election, ...Election[]]):
     .at(node)
     .some((one) => /contact quorum/.test(one.text) && isWithin(one.first, { first, last }, 1000));
   const text = isTransfer
-    ? msg`the leader ${node} handed over its leadership`
+    ? msg`the leader ${asNode(node)} handed over its leadership`
     : lostQuorum
-      ? msg`the leader ${node} stepped down when the other servers did not answer it in time`
+      ? msg`the leader ${asNode(node)} stepped down when the other servers did not answer it in time`
       : why === undefined && wasSilent(past, node, { first, last })
-        ? msg`the leader ${node} stopped answering and logged nothing, as when its process or host is paused or overloaded`
-        : msg`the leader ${node} lost its leadership`;
+        ? msg`the leader ${asNode(node)} stopped answering and logged nothing, as when its process or host is paused or overloaded`
+        : msg`the leader ${asNode(node)} lost its leadership`;
   return {
     kind: 'election',
     node,
     ...span,
+    occurrences: elections,
     count: elections.length,
     ongoing: elections.some(({ leader }) => leader === undefined),
     weight: why && meaningOf(why.text) ? WEIGHT.outage : weightOf([], elections),

@@ -1,7 +1,7 @@
 /** Finds the episodes of checks that failed, and of services that were withdrawn for a while. */
 import { groupBy } from '../../group-by.js';
 import { visibleIn } from '../../reading.js';
-import { type Message, msg } from '../../text/index.js';
+import { asNode, type Message, msg } from '../../text/index.js';
 import {
   type Draft,
   type Event,
@@ -47,11 +47,11 @@ function isStarting(own: readonly Event[], { subject, first, last }: Event): boo
 
 function checkText(past: Past, node: string, id: string): Message {
   const instance = past.instanceOf(node, id);
-  if (instance === undefined) return msg`the check ${id} on ${node}`;
+  if (instance === undefined) return msg`the check ${id} on ${asNode(node)}`;
   const name = past.nameOf(node, instance);
   return INSTANCE_CHECK.test(id)
-    ? msg`the check of ${name} on ${node}`
-    : msg`the check ${id} of ${name} on ${node}`;
+    ? msg`the check of ${name} on ${asNode(node)}`
+    : msg`the check ${id} of ${name} on ${asNode(node)}`;
 }
 
 function ofCheck(past: Past, failures: readonly [Event, ...Event[]], next: number): Draft {
@@ -176,8 +176,8 @@ function removalsIn(past: Past): Draft[] {
     const { node, subject } = event;
     const name = past.nameOf(node, subject);
     return isOfRedeploy(event)
-      ? msg`the service ${name} on ${node} was deregistered for ${time} during a redeploy`
-      : msg`the service ${name} on ${node} was deregistered, and registered again after ${time}`;
+      ? msg`the service ${name} on ${asNode(node)} was deregistered for ${time} during a redeploy`
+      : msg`the service ${name} on ${asNode(node)} was deregistered, and registered again after ${time}`;
   }).map((one) =>
     isOfRedeploy(one) ? { ...one, weight: WEIGHT.warning, signature: `redeploy ${one.signature}` } : one,
   );
@@ -192,8 +192,8 @@ export function serviceEpisodesIn(past: Past): Draft[] {
     ),
     ...between(past, 'maintenance', 'maintained', ({ subject, node }, time) =>
       subject === ''
-        ? msg`${node} was in maintenance mode for ${time}`
-        : msg`the service ${past.nameOf(node, subject)} on ${node} was in maintenance mode for ${time}`,
+        ? msg`${asNode(node)} was in maintenance mode for ${time}`
+        : msg`the service ${past.nameOf(node, subject)} on ${asNode(node)} was in maintenance mode for ${time}`,
     ),
   ];
 }

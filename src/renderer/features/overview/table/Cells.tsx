@@ -1,5 +1,5 @@
 /** The contents of the table's cells. */
-import { TriangleAlert } from 'lucide-react';
+import { CircleAlert, Tag, TriangleAlert } from 'lucide-react';
 import type { TableColumn } from '../../../../shared/capabilities/registrar/live/table-columns.js';
 import type { TableCell, TableRow } from '../../../../shared/capabilities/registrar/live/table-rows.js';
 import {
@@ -19,12 +19,13 @@ import styles from './table.module.css';
 export function ColumnTitle({ column }: { readonly column: TableColumn }) {
   const say = useSay();
   const hasDatacenters = useLive(({ liveState }) => (liveState?.datacenters.length ?? 0) > 1);
-  const { note, isTrouble } = columnNote(column, hasDatacenters);
+  const { note, tone } = columnNote(column, hasDatacenters);
+  const Icon = tone === 'bad' ? CircleAlert : TriangleAlert;
   return (
     <>
       <strong title={say(columnName(column))}>{say(columnName(column))}</strong>{' '}
-      <small className={isTrouble ? 'warn' : undefined} title={say(note)}>
-        {isTrouble && <TriangleAlert size={11} aria-hidden />} {say(note)}
+      <small className={tone} title={say(note)}>
+        {tone && <Icon size={11} aria-hidden />} {say(note)}
       </small>
     </>
   );
@@ -64,7 +65,7 @@ export function Cell({ cell, isCount }: { readonly cell: TableCell; readonly isC
     <span
       className={styles.cell}
       data-quiet={isQuiet}
-      title={[say(words), count, tags].filter(Boolean).join(' · ')}
+      title={[say(words), count, tags && say(msg`Image tag: ${tags}`)].filter(Boolean).join(' · ')}
     >
       <StateMark state={state} />
       {isCount && (
@@ -73,7 +74,12 @@ export function Cell({ cell, isCount }: { readonly cell: TableCell; readonly isC
       <span className={styles.words}>
         <span className={isQuiet ? 'visually-hidden' : emphasis}>{say(words)} </span>
         {count !== '' && <small className={styles.replicas}>{count} </small>}
-        <span className={styles.tags}>{tags}</span>
+        {tags !== '' && (
+          <span className={styles.tags}>
+            <Tag size={11} aria-hidden />
+            {tags}
+          </span>
+        )}
       </span>
     </span>
   );

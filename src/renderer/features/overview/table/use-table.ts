@@ -11,5 +11,6 @@ const tableOf = oncePer((hosts: readonly ReadHost[]) =>
   }),
 );
 
-/** Returns the columns and rows, which the table and its panel share. */
-export const useTable = (liveState: LiveState) => tableOf(useClusterWorkloads(true))(liveState);
+/** Returns the columns and rows, which the table, its panel and the list of hosts share. @param isAsked see {@link useClusterWorkloads} */
+export const useTable = (liveState: LiveState, isAsked = true) =>
+  tableOf(useClusterWorkloads(isAsked))(liveState);

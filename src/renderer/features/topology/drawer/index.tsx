@@ -26,7 +26,7 @@ export function Drawer() {
   const drawer = useUi((state) => state.drawer);
   const { openDrawer, toggleDrawer } = useUi.getState();
   const open = useUi((state) => state.drawerOpen);
-  const { count } = useProblems();
+  const { count, tone } = useProblems();
   return (
     <Tabs
       value={open ? drawer : null}
@@ -38,7 +38,7 @@ export function Drawer() {
         <Tabs.Tab
           value="problems"
           data-testid="tab-problems"
-          rightSection={!open && count > 0 && <Dot tone="warn" size={7} />}
+          rightSection={!open && tone !== 'muted' && <Dot tone={tone} size={7} />}
         >
           {say(msg`Problems ${count}`)}
         </Tabs.Tab>
@@ -73,9 +73,9 @@ export function Drawer() {
 
 function Problems() {
   const say = useSay();
-  const { count, problems, pending } = useProblems();
+  const { count } = useProblems();
   const blank = useDocument(({ model }) => isBlank(model));
-  if (count + problems.length + pending.length === 0)
+  if (count === 0)
     return (
       <EmptyState
         title={say(blank ? msg`No nodes yet` : msg`No problems`)}

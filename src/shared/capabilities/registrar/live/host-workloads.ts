@@ -42,13 +42,16 @@ const fingerprintOf = oncePer((host: HostWorkloads): string =>
 
 /**
  * Returns the rows that only an earlier listing has, without a state. The catalog has no workers, and drops the services of a node that has
- * left, but their rows must not vanish with their host.
+ * left, but their rows must not vanish with their host. What was stopped before is no loss.
  */
 function lostRows(current: readonly Workload[], earlier: readonly Workload[]): Workload[] {
   const rows = new Set(current.map(rowKeyOf));
   const containers = new Set(current.flatMap(({ container }) => container ?? []));
   const isLost = (one: Workload): boolean =>
-    one.listed !== undefined && !rows.has(rowKeyOf(one)) && !containers.has(one.container ?? '');
+    one.listed !== undefined &&
+    one.state !== 'stopped' &&
+    !rows.has(rowKeyOf(one)) &&
+    !containers.has(one.container ?? '');
   return earlier
     .filter(isLost)
     .map(({ name, isService, container }) => ({ name, isService, container, state: 'unknown' }));

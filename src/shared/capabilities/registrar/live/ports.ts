@@ -48,3 +48,7 @@ export const portNotes = (container: ListedContainer): Message[] => [
 /** Returns the sentences about other members through which a host's private ports are, or may be, open. */
 export const gatewayNotes = ({ containers }: Pick<HostContainers, 'containers'>): Message[] =>
   hostReachNotes(containers.flatMap(reachesOf));
+
+/** Returns whether another member is known to let other machines through to a host's private ports. */
+export const hasGateway = ({ containers }: Pick<HostContainers, 'containers'>): boolean =>
+  containers.flatMap(reachesOf).some(({ gateways = [] }) => gateways.length > 0);

@@ -1,11 +1,12 @@
 /** The columns of the table of services by host. Pure. */
 import { groupBy } from '../../../group-by.js';
 import { isNewNode } from '../../../live/deployed.js';
+import { HOST_WORDS, type HostState, hostStateOf } from '../../../live/hosts.js';
 import type { LiveState } from '../../../live/index.js';
 import { type Message, msg, plural } from '../../../text/index.js';
 import type { HostContainers, RegistrarState } from './containers.js';
 import { placeOf } from './crashes.js';
-import { gatewayNotes } from './ports.js';
+import { hasGateway } from './ports.js';
 import { catalogState, type Workload, workloadsOf } from './workloads.js';
 
 /** Above this, the columns would be too narrow for a state. */
@@ -25,6 +26,7 @@ export interface ReadHost {
 export interface Place extends Omit<ReadHost, 'listing'> {
   readonly reading: 'read' | 'pending' | 'failed' | 'not-deployed' | 'foreign';
   readonly listing: HostContainers | undefined;
+  readonly state: HostState;
 }
 
 export interface TableColumn {
@@ -45,7 +47,10 @@ function placesOf(hosts: readonly ReadHost[], liveState: LiveState): Place[] {
       nodes.filter((node) => !isNewNode(node)).map(({ name }) => name),
     ),
   );
-  return hosts.map(({ listing, ...host }): Place => {
+  return hosts.map(({ listing, ...read }): Place => {
+    const host = { ...read, state: hostStateOf(liveState, read) };
+    // A listing from before the loss is no longer true.
+    if (host.state === 'unreachable') return { ...host, listing: undefined, reading: 'failed' };
     if (typeof listing === 'object') return { ...host, listing, reading: 'read' };
     if (listing === undefined && !deployed.has(host.node))
       return { ...host, listing, reading: 'not-deployed' };
@@ -64,7 +69,14 @@ function foreignPlaces(hosts: readonly ReadHost[], liveState: LiveState): Place[
     .map(([place]): Place => {
       const isOutdated = catalogState(liveState, place.datacenter) !== 'current';
       const workloads = workloadsOf({ ...place, liveState, declared: [], isOutdated });
-      return { ...place, host: place.node, reading: 'foreign', listing: undefined, workloads };
+      return {
+        ...place,
+        host: place.node,
+        reading: 'foreign',
+        state: 'unknown',
+        listing: undefined,
+        workloads,
+      };
     })
     .filter(({ workloads }) => workloads.length > 0);
 }
@@ -93,13 +105,15 @@ export const REGISTRAR_TEXT: Readonly<Record<RegistrarState, Message>> = {
 };
 
 /** Returns in a few words why a host needs attention; undefined if it does not. */
-export function troubleOf({ reading, listing }: Place): Message | undefined {
-  if (reading === 'failed') return msg`Unreadable`;
+export function troubleOf({ reading, listing, state }: Place): Message | undefined {
+  const isExplained = state !== 'up' && state !== 'unknown';
+  if (reading === 'failed') return isExplained ? HOST_WORDS[state].text : msg`Unreadable`;
   if (listing === undefined) return undefined;
   const { registrar, problem, stale } = listing;
   if (registrar !== 'running' && registrar !== 'off') return REGISTRAR_TEXT[registrar];
   if (problem !== undefined) return msg`Partly read`;
   if (stale.length > 0)
     return plural(stale.length, msg`1 stale instance`, msg`${stale.length} stale instances`);
-  return gatewayNotes(listing).length > 0 ? msg`Check private ports` : undefined;
+  // That another host could not be checked is the trouble of that host.
+  return hasGateway(listing) ? msg`Check private ports` : undefined;
 }

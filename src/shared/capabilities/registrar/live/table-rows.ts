@@ -20,7 +20,7 @@ export interface TableCell {
   /** The number of replicas that are in the state of the worst. */
   readonly affected: number;
   readonly versions: readonly { readonly label: string; readonly count: number }[];
-  /** A host of the column was not read, so more may run there. */
+  /** A host of the column was not read, so more may run there. A lost host says that in its head. */
   readonly isIncomplete: boolean;
 }
 
@@ -44,9 +44,14 @@ export interface TableRow {
 const { compare } = new Intl.Collator('en', { numeric: true });
 const isStopped = ({ state }: Workload): boolean => state === 'stopped';
 
+const isExcused = ({ state }: Workload): boolean => state === 'stopped' || state === 'muted';
+const isLost = ({ state }: Place): boolean => state === 'unreachable';
+
 function replicasAt(place: Place): Replica[] {
   return place.workloads.map((workload, index) => ({
     ...workload,
+    // Whatever was last known of it, nobody reaches it now.
+    ...(isLost(place) && !isExcused(workload) && { state: 'gone', reaches: undefined }),
     key: `${place.datacenter}/${place.node}/${workload.container ?? workload.instance ?? index}`,
     place,
   }));
@@ -82,8 +87,14 @@ function cellOf(all: readonly Replica[], { places }: TableColumn): TableCell {
     replicas,
     affected: replicas.filter(({ state }) => state === replicas[0]?.state).length,
     versions: [...groupBy(labels, String)].map(([label, { length }]) => ({ label, count: length })),
-    isIncomplete: places.some(isUnreadPlace),
+    isIncomplete: places.some((place) => isUnreadPlace(place) && !isLost(place)),
   };
+}
+
+/** A host that even the other members cannot reach lets nobody through to their ports. */
+function withoutLostHosts({ uncheckedHosts = [], ...port }: HostPort, lost: ReadonlySet<string>): HostPort {
+  const others = uncheckedHosts.filter((host) => !lost.has(host));
+  return others.length > 0 ? { ...port, uncheckedHosts: others } : port;
 }
 
 function portsOf(replicas: readonly Replica[]): HostPort[] | undefined {
@@ -122,7 +133,9 @@ function rankOf({ replicas, isDown, versionCount, address }: TableRow): number {
 /** Returns failures first, then warnings, unfinished releases, services with a name, other containers, and those that are stopped. */
 export function rowsOf(columns: readonly TableColumn[], liveState: LiveState): TableRow[] {
   const services = groupBy(liveState.services, ({ name }) => name);
-  const everything = columns.flatMap(({ places }) => places.flatMap(replicasAt));
+  const places = columns.flatMap((column) => column.places);
+  const everything = places.flatMap(replicasAt);
+  const lost = new Set(places.filter(isLost).map(({ host }) => host));
   const rows = [...groupBy(everything, rowKeyOf)].map(([key, members]): TableRow => {
     const {
       replicas: [worst = members[0], ...others],
@@ -136,7 +149,7 @@ export function rowsOf(columns: readonly TableColumn[], liveState: LiveState): T
       address: worst.isService ? addressOf(replicas, services.get(worst.name) ?? [], liveState) : undefined,
       replicas,
       cells: columns.map((column) => cellOf(replicas, column)),
-      ports: portsOf(members),
+      ports: portsOf(members)?.map((port) => withoutLostHosts(port, lost)),
       versionCount,
       isDown: isFailure(worst.state) && replicas.every(isOut),
     };

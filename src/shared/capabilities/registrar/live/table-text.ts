@@ -1,8 +1,9 @@
 /** What the table of services by host says. Pure. */
+import { HOST_WORDS } from '../../../live/hosts.js';
 import { type Message, msg, plural, type Text } from '../../../text/index.js';
 import { stateText } from './state-text.js';
 import { type TableColumn, troubleOf } from './table-columns.js';
-import type { TableCell, TableRow } from './table-rows.js';
+import type { Replica, TableCell, TableRow } from './table-rows.js';
 import type { WorkloadState } from './workloads.js';
 
 /** Counts the applications' containers, and says if some could not be counted. */
@@ -24,7 +25,7 @@ export function columnName({ kind, places }: TableColumn): Text {
 export function columnNote(
   { kind, places }: TableColumn,
   namesDatacenter: boolean,
-): { readonly note: Text; readonly isTrouble: boolean } {
+): { readonly note: Text; readonly tone?: 'bad' | 'warn' } {
   const troubles = places.flatMap((place) => troubleOf(place) ?? []);
   const [trouble] = troubles;
   if (trouble !== undefined) {
@@ -33,12 +34,13 @@ export function columnNote(
       msg`1 host needs attention`,
       msg`${troubles.length} hosts need attention`,
     );
-    return { note: kind === 'host' ? trouble : counted, isTrouble: true };
+    const hasFailed = places.some(({ state }) => HOST_WORDS[state].tone === 'bad');
+    return { note: kind === 'host' ? trouble : counted, tone: hasFailed ? 'bad' : 'warn' };
   }
-  if (kind !== 'host') return { note: '', isTrouble: false };
+  if (kind !== 'host') return { note: '' };
   const [{ address, datacenter, reading }] = places;
-  if (reading === 'not-deployed') return { note: msg`Not deployed`, isTrouble: false };
-  return { note: namesDatacenter ? datacenter : address, isTrouble: false };
+  if (reading === 'not-deployed') return { note: msg`Not deployed` };
+  return { note: namesDatacenter ? datacenter : address };
 }
 
 /** Returns what follows a row's name. Containers without a service have a port there only if they publish a single one. */
@@ -51,6 +53,12 @@ export function nameEnding({ name, address, ports = [] }: TableRow): {
   const port = address === undefined && published.length === 1 ? published[0] : commonPort;
   return { domain, port: port === undefined ? '' : `:${port}` };
 }
+
+/** What ran on a lost host has the word of that host. */
+export const replicaText = (replica: Replica): Message =>
+  replica.state === 'gone' && replica.place.state === 'unreachable'
+    ? HOST_WORDS.unreachable.text
+    : stateText(replica);
 
 /** The mark says enough of these, so the version gets the room. */
 const QUIET: readonly WorkloadState[] = ['passing', 'running', 'none'];
@@ -81,7 +89,7 @@ export function cellText(
   const multiple = total > 1 && !hasVersions && !hasTotal ? `×${total}` : '';
   return {
     state: worst.state,
-    words: stateText(worst),
+    words: replicaText(worst),
     isQuiet,
     tags: versions.map(({ label, count }) => (countsEach ? `${label} ×${count}` : label)).join(', '),
     count: meant < total ? `${meant}/${total}` : multiple,

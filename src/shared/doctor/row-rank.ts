@@ -1,0 +1,47 @@
+/** The color of a row of problems, and its place in the list. The table of services and the top bar use the same colors. Pure. */
+import { isOfApplication } from '../live/problems.js';
+import { isAboutData } from '../live/server-sets.js';
+import { LEADERLESS } from '../live/status.js';
+import type { LiveProblem } from '../live/types.js';
+import type { ProblemRow } from './overview.js';
+
+const hasFaultyContainer = ({ container }: LiveProblem): boolean =>
+  container !== undefined && !container.muted;
+
+function isFailureOfApplication(problem: LiveProblem): boolean {
+  if (hasFaultyContainer(problem)) return problem.container?.running !== 'restarted';
+  return isOfApplication(problem) && (problem.severity === 'error' || problem.reaped === true);
+}
+
+const isInDoubt = (problem: LiveProblem): boolean =>
+  hasFaultyContainer(problem) || problem.code === 'container-unregistered';
+
+/** What has failed is red, and what may fail is amber, even where `status` only notes it because Consul is healthy. */
+export function toneOfRow({ code, severity, problems }: ProblemRow): 'bad' | 'warn' | 'muted' {
+  // What a token cannot see makes the health unknown, but is no fault of the cluster.
+  if (code === 'access-limited') return 'muted';
+  if (severity === 'error' || problems.some(isFailureOfApplication)) return 'bad';
+  return severity === 'warning' || problems.some(isInDoubt) ? 'warn' : 'muted';
+}
+
+const isOutage = (problem: LiveProblem): boolean =>
+  problem.code === 'name-down' || LEADERLESS.has(problem.code) || isAboutData(problem);
+
+function rankOf(row: ProblemRow): number {
+  const [tone, isError] = [toneOfRow(row), row.severity === 'error'];
+  const hasOutage = row.problems.some(isOutage);
+  const costliestFirst = [
+    hasOutage && isError,
+    hasOutage,
+    isError,
+    tone === 'bad',
+    tone === 'warn' && (isOfApplication(row) || row.problems.some(isInDoubt)),
+    tone === 'warn' && row.code !== 'version-unsupported',
+    row.code !== 'version-unsupported',
+    true,
+  ];
+  return costliestFirst.indexOf(true);
+}
+
+/** Orders rows by what they cost the site. An old version costs nothing today, so it follows even the notes. */
+export const byCost = (a: ProblemRow, b: ProblemRow): number => rankOf(a) - rankOf(b);

@@ -1,0 +1,69 @@
+/** The state and the figures of each host, as the Overview lists them. Pure. */
+import { oncePer } from '../memo.js';
+import { visibleIn } from '../reading.js';
+import { msg } from '../text/index.js';
+import { defined } from '../values/defined.js';
+import type { HostHealth, Survey } from './survey.js';
+import type { LiveNode, LiveProblemCode, LiveState } from './types.js';
+
+export interface HostFigures extends NonNullable<HostHealth['usage']> {
+  readonly host: string;
+  /** Of the fullest disk with the data of Docker or of the agent. */
+  readonly freeDiskKib?: number;
+}
+
+function freeDiskKibOf({ disks, vitals }: HostHealth): number | undefined {
+  const withData = (visibleIn(disks) ?? []).filter(({ unit, holds }) => unit === 'k' && holds !== 'workdir');
+  if (withData.length > 0) return Math.max(0, Math.min(...withData.map(({ free }) => free)));
+  // Here, 0 also stands for an answer that could not be parsed.
+  return vitals.diskFreeBytes > 0 ? vitals.diskFreeBytes / 1024 : undefined;
+}
+
+/** Returns the figures of the hosts that the last survey could read. */
+export const figuresIn = oncePer((hosts: Survey['hosts']): readonly HostFigures[] =>
+  hosts.flatMap(({ host, health: reading }) => {
+    const health = visibleIn(reading);
+    return health ? { host, ...health.usage, ...defined({ freeDiskKib: freeDiskKibOf(health) }) } : [];
+  }),
+);
+
+/** `unreachable`: neither this computer nor the other members reach it. `no-ssh`: nothing shows that more than the login fails. */
+export type HostState = 'up' | 'unreachable' | 'no-ssh' | 'no-docker' | 'muted' | 'unknown';
+
+const hostProblemsIn = oncePer(
+  (problems: LiveState['problems']) => new Set(problems.map(({ host, code }) => `${host} ${code}`)),
+);
+
+/** The member list of a datacenter without an answering server is outdated, and proves nothing. */
+const membersIn = oncePer(
+  (datacenters: LiveState['datacenters']) =>
+    new Map<string, LiveNode>(
+      datacenters.flatMap(({ nodes, staleSince }) =>
+        staleSince === null ? nodes.map((node) => [node.name, node] as const) : [],
+      ),
+    ),
+);
+
+export function hostStateOf(
+  { problems, datacenters }: LiveState,
+  { host, node }: { readonly host: string; readonly node: string },
+): HostState {
+  const has = (code: LiveProblemCode): boolean => hostProblemsIn(problems).has(`${host} ${code}`);
+  const { status = 'none', container = null } = membersIn(datacenters).get(node) ?? {};
+  const isMissed =
+    status === 'failed' || status === 'left' || status === 'leaving' || status === 'unreachable';
+  if (has('host-unreachable')) return isMissed ? 'unreachable' : 'no-ssh';
+  if (has('docker-unavailable')) return 'no-docker';
+  if (container !== null || status === 'alive') return 'up';
+  return has('node-muted') ? 'muted' : 'unknown';
+}
+
+/** The one word and color that the window has for each state of a host. */
+export const HOST_WORDS = {
+  up: { tone: 'good', text: msg`Up{#host}` },
+  unreachable: { tone: 'bad', text: msg`Unreachable` },
+  'no-ssh': { tone: 'warn', text: msg`No SSH` },
+  'no-docker': { tone: 'bad', text: msg`Docker is down` },
+  muted: { tone: 'muted', text: msg`Muted` },
+  unknown: { tone: 'muted', text: msg`Unknown` },
+} as const satisfies Record<HostState, unknown>;
