@@ -58,6 +58,7 @@ export interface FoundFile {
 
 export interface LabeledContainers {
   readonly failed: readonly FailedContainer[];
+  readonly uninspected?: HostSurvey['uninspected'];
   readonly started: NonNullable<HostSurvey['startedInstances']>;
   readonly crashedWorkers: NonNullable<HostSurvey['crashedWorkers']>;
 }

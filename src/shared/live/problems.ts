@@ -44,6 +44,7 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'mute-outdated': 'error',
   'mute-unused': 'note',
   'service-crashed': 'error',
+  'container-down': 'error',
   // A warning if the crash is proven, and degrades a name.
   'container-crashed': 'note',
   'container-unregistered': 'note',
@@ -114,6 +115,7 @@ const APPLICATION_CODES: ReadonlySet<LiveProblemCode> = new Set([
   'check-critical',
   'service-crashed',
   'container-crashed',
+  'container-down',
   'service-withheld',
 ]);
 

@@ -6,6 +6,7 @@ import { suggestionsIn } from '../text/actions.js';
 import { english, type HintAction, type Message, msg, type Text } from '../text/index.js';
 import { CONSUL_ENTRY } from '../values/index.js';
 import { type Mute, workerMute } from '../values/mutes.js';
+import { isStartable } from './failure.js';
 import { isAboutList } from './problems.js';
 import { unsafeActions } from './server-sets.js';
 import type { LiveProblem, LiveProblemCode } from './types.js';
@@ -123,8 +124,7 @@ function ofVerdict(problem: LiveProblem): Remedy[] {
 function ofCrash({ host, container }: LiveProblem): Remedy[] {
   if (host === undefined || container === undefined) return [{ kind: 'containers' }];
   const target = { host, id: container.id, name: container.name };
-  const start: Remedy[] =
-    container.restarting || container.running ? [] : [{ kind: 'start-container', ...target }];
+  const start: Remedy[] = isStartable(container) ? [{ kind: 'start-container', ...target }] : [];
   const { group, muted } = container;
   const mute: Remedy[] = group === undefined || muted ? [] : [{ kind: 'mute', entries: [workerMute(group)] }];
   return [...start, { kind: 'container-log', ...target }, { kind: 'containers' }, ...mute];
@@ -194,6 +194,7 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'check-output-cut': { manual: msg`Only you know whether the response may be stored.` },
   'service-crashed': ofCrash,
   'container-crashed': ofCrash,
+  'container-down': ofCrash,
   'worker-failed': ofCrash,
   'container-unregistered': () => [{ kind: 'containers' }],
   'wan-cut': (problem) => [PLAN, log(problem)],

@@ -9,6 +9,7 @@ import { FORWARD_FILTERS } from '../probes/forwarding.js';
 import { type FolderFacts, isArchiveName } from '../probes/snapshot-folder.js';
 import type { SnapshotSummary } from '../probes/snapshot-summary.js';
 import { msg } from '../text/index.js';
+import { FAILURE_STATES } from './failure.js';
 import {
   date,
   flag,
@@ -65,6 +66,7 @@ const problem = schemaOf<LiveProblem>()(
         name,
         exitCode: number.exactOptional(),
         endedAt: time.exactOptional(),
+        state: z.enum(FAILURE_STATES).exactOptional(),
         restarting: z.literal(true).exactOptional(),
         running: z.enum(['unhealthy', 'restarted']).exactOptional(),
         group: name.exactOptional(),
@@ -242,11 +244,11 @@ const failedContainer = z.object({
   id: name.exactOptional(),
   exitCode: number.exactOptional(),
   image: name.exactOptional(),
-  /** Docker starts it again by itself. */
+  /** The reports of earlier releases have `restarting` and `notStarted` instead; read it with `stateOf`. */
+  state: z.enum(FAILURE_STATES).exactOptional(),
   restarting: z.literal(true).exactOptional(),
   /** `exit`: it ended with an error, but nothing proves that it crashed. `restarted`: it runs again after a crash. */
   kind: z.enum(['crash', 'exit', 'unregistered', 'restarted']),
-  /** Its crash is that Docker could not start it. */
   notStarted: z.literal(true).exactOptional(),
   message: sentence,
   services: names,
@@ -266,6 +268,8 @@ const crashedWorker = schemaOf<CrashedWorker>()(
     id: name,
     name,
     group: name,
+    state: z.enum(FAILURE_STATES).exactOptional(),
+    publishes: z.literal(true).exactOptional(),
     exitCode: number.exactOptional(),
     endedAt: time.exactOptional(),
     restarting: z.literal(true).exactOptional(),
@@ -334,6 +338,8 @@ const host = z.object({
     z.object({ id: name, service: name, at: time, image: name.exactOptional() }),
     100_000,
   ).optional(),
+  /** The IDs of the containers that may be failed workers, but were too many to inspect. */
+  uninspected: list(name, 100_000).optional(),
   /** Read with `failedContainers`, and absent if that read has failed. */
   crashedWorkers: list(crashedWorker, 1000).optional(),
   /** Only in the reports of release 652b9840. */

@@ -3,6 +3,7 @@
 import type { Message, Text } from '../text/message.js';
 import type { Quorum } from '../values/index.js';
 import type { Mute } from '../values/mutes.js';
+import type { FailureState } from './failure.js';
 import type { NameVerdict } from './names/types.js';
 import type { ServiceEndpoint } from './ports.js';
 export type LiveStatus = 'alive' | 'failed' | 'left' | 'leaving' | 'unreachable' | 'missing' | 'none';
@@ -182,6 +183,7 @@ export type LiveProblemCode =
   | 'service-unavailable'
   | 'service-crashed'
   | 'container-crashed'
+  | 'container-down'
   | 'container-unregistered'
   | 'worker-failed'
   | 'autopilot-unhealthy'
@@ -246,6 +248,8 @@ export interface CrashedContainer {
   readonly exitCode?: number;
   /** When it crashed, in milliseconds since 1970 by its host's clock; absent if that is unknown. */
   readonly endedAt?: number;
+  /** Absent in what earlier releases have stored; read it with `stateOf`. */
+  readonly state?: FailureState;
   /** Present if Docker starts it again by itself. */
   readonly restarting?: true;
   /** Present if it runs: it is a worker that fails its HEALTHCHECK, or it has crashed within the last hour. */
@@ -266,8 +270,10 @@ export interface CrashedWorker extends Omit<CrashedContainer, 'services' | 'mute
   readonly group: string;
   /** Absent in the reports of earlier releases. */
   readonly message?: Message;
-  /** Its crash is that Docker could not start it. */
+  /** Only in the reports of earlier releases. */
   readonly notStarted?: true;
+  /** Present if it publishes a port. */
+  readonly publishes?: true;
 }
 
 export interface LiveProblem {
@@ -301,7 +307,7 @@ export interface LiveProblem {
   readonly prune?: readonly Mute[];
   /** For `name-down`: its instances have left the catalog, so only this watcher knows of it. */
   readonly reaped?: true;
-  /** For `service-crashed`, `container-crashed` and `worker-failed`. */
+  /** For `service-crashed`, `container-crashed`, `container-down` and `worker-failed`. */
   readonly container?: CrashedContainer;
   /** For `service-withheld`: what is in maintenance. Without an `id`, that is the whole node. */
   readonly maintenance?: readonly { readonly node: string; readonly id?: string }[];

@@ -11,7 +11,7 @@ import { aliveIn, type Round } from './round.js';
 
 export type HealthReadings = Pick<
   HostSurvey,
-  'capabilities' | 'standalone' | 'failedContainers' | 'startedInstances' | 'crashedWorkers'
+  'capabilities' | 'standalone' | 'uninspected' | 'failedContainers' | 'startedInstances' | 'crashedWorkers'
 >;
 
 export const healthChecksOf = (topology: Topology): HealthCheck[] =>
@@ -29,6 +29,7 @@ export async function readFailedContainers(
     read(topology, place, connection, await containers(connection)),
   );
   return {
+    uninspected: visibleIn(found)?.uninspected,
     failedContainers: mapReading(found, ({ failed }) => failed),
     startedInstances: visibleIn(found)?.started,
     crashedWorkers: visibleIn(found)?.crashedWorkers,

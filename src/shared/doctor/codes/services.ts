@@ -185,6 +185,10 @@ export const SERVICE_CODES = {
     msg`A container has crashed, and its service has no healthy instance`,
     READ_CONTAINER_LOG,
   ),
+  'container-down': entry(
+    msg`A container without a label has failed, and it publishes a port`,
+    READ_CONTAINER_LOG,
+  ),
   'service-down': faultOrRisk(
     msg`A service is down or unhealthy`,
     msg`Check the application, and that the agent reaches its port. If it is gone, deregister it.`,

@@ -86,7 +86,9 @@ export function gapsOver(
   const cluster = { evidence, datacenters };
   // Not needed for a cluster without problems.
   let skipped: readonly Skipped[] | undefined;
-  return ({ code, datacenter, node, host, service = '', nodes = [] }) => {
+  return ({ code, datacenter, node, host, service = '', nodes = [], container }) => {
+    const uninspected = container && evidence.survey.hosts.find((one) => one.host === host)?.uninspected;
+    if (uninspected?.includes(container?.id ?? '')) return [EVERYTHING];
     if (evidence.address?.identity?.match === 'other' || datacenters.length === 0) return [EVERYTHING];
     const index = datacenters.findIndex(({ name }) => name === datacenter);
     const [live, seen] = [datacenters[index], evidence.datacenters[index]];
