@@ -115,7 +115,11 @@ export class Registrar {
     this.#drain = new Drain();
     const now = Date.now();
     const { running = [], stopping = [] } = this.#watcher.containers?.view(now) ?? {};
-    for (const { Id } of [...running, ...stopping]) this.#exits.requested(Id, now);
+    this.#exits.onShutdown(
+      running.map(({ Id }) => Id),
+      stopping.map(({ Id }) => Id),
+      now,
+    );
     // The agent may hold the next pass until the shutdown goes on.
     this.#report({});
     this.#reconciler.interrupt();

@@ -1,6 +1,8 @@
 /** Starts a crashed or stopped container, and follows it in a dialog until its name answers. */
+
 import type { Workload } from '../../shared/capabilities/registrar/live/workloads.js';
 import { type ErrorEnvelope, toEnvelope } from '../../shared/errors.js';
+import { isStartable } from '../../shared/live/failure.js';
 import {
   type ContainerTarget,
   hasEnded,
@@ -34,7 +36,7 @@ declare module '../stores/ui.js' {
 
 /** Returns the ID of a workload's container if the user can start it. Docker restarts a looping one by itself. */
 export function startableId({ state, crash, listed }: Workload): string | undefined {
-  if (crash !== undefined) return crash.restarting ? undefined : crash.id;
+  if (crash !== undefined) return isStartable(crash) ? crash.id : undefined;
   return state === 'stopped' && listed !== undefined && hasEnded(listed.state) ? listed.id : undefined;
 }
 

@@ -1,6 +1,7 @@
 import { Button, Group } from '@mantine/core';
 import { Play, ScrollText } from 'lucide-react';
 import type { MouseEvent } from 'react';
+import { isStartable } from '../../shared/live/failure.js';
 import type { CrashedContainer } from '../../shared/live/types.js';
 import { msg } from '../../shared/text/index.js';
 import { showContainerLog } from '../commands/pages.js';
@@ -10,8 +11,8 @@ import { ActionButton } from './buttons.js';
 
 interface CrashButtonsProps {
   readonly host: string;
-  /** One that Docker is restarting by itself has no Start. */
-  readonly container: Pick<CrashedContainer, 'id' | 'name' | 'restarting'>;
+  /** One that runs, or that Docker is restarting by itself, has no Start. */
+  readonly container: Pick<CrashedContainer, 'id' | 'name' | 'state'>;
 }
 
 /** A click on a button in a card must not select the card. */
@@ -21,7 +22,8 @@ const alone = (run: () => void) => (event: MouseEvent) => {
 };
 
 /** Shows Logs and Start for a crashed container. */
-export function CrashButtons({ host, container: { id, name, restarting } }: CrashButtonsProps) {
+export function CrashButtons({ host, container }: CrashButtonsProps) {
+  const { id, name } = container;
   const say = useSay();
   return (
     <Group gap={6} wrap="nowrap" className="nodrag nopan nokey">
@@ -33,7 +35,7 @@ export function CrashButtons({ host, container: { id, name, restarting } }: Cras
         onClick={alone(() => showContainerLog(host, name))}
         data-testid="crash-logs"
       />
-      {!restarting && (
+      {isStartable(container) && (
         <Button
           size="compact-xs"
           leftSection={<Play size={12} aria-hidden />}

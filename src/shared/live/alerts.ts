@@ -3,8 +3,8 @@
 import { groupBy } from '../group-by.js';
 import type { Gap } from '../reading.js';
 import { english } from '../text/index.js';
+import { FailureHistory } from './failure-history.js';
 import { serviceKey } from './names/key.js';
-import { isRelapse, NewFailures } from './new-failures.js';
 import { isOfApplication } from './problems.js';
 import { isHealthUnknown } from './status.js';
 import type { LiveProblem, LiveProblemCode, LiveState } from './types.js';
@@ -66,6 +66,10 @@ const continues = (old: LiveProblem, current: readonly LiveProblem[]): boolean =
       (old.node === undefined || one.nodes?.includes(old.node)),
   );
 
+/** A mute turns `container-down` into a note with another code. */
+const isMutedSince = (old: LiveProblem, { container }: LiveProblem): boolean =>
+  old.code === 'container-down' && container?.muted === true && container.id === old.container?.id;
+
 /** Returns the problems that have ended without a repair. */
 function unrepaired(
   ended: readonly LiveProblem[],
@@ -92,7 +96,7 @@ function unrepaired(
     );
   const remainsAsNote = (old: LiveProblem): boolean =>
     (isOfApplication(old) || old.container !== undefined) &&
-    problems.some((current) => keyOf(current) === keyOf(old));
+    problems.some((current) => keyOf(current) === keyOf(old) || isMutedSince(old, current));
   return ended.filter(
     (old) =>
       remainsAsNote(old) ||
@@ -111,11 +115,14 @@ export class Alerts {
   #owesHealth = true;
   #noted: ReadonlySet<string> = new Set();
   readonly #gone: LiveProblem[] = [];
-  readonly #failures = new NewFailures();
+  readonly #failures = new FailureHistory();
+  /** When each reported problem was last told. */
+  readonly #toldAt = new Map<string, number>();
 
   /** @param reported unresolved problems that an earlier watch reported */
   constructor(reported: readonly LiveProblem[] = []) {
     this.#reported = new Map(groupBy(reported, keyOf));
+    for (const { node = '', container } of reported) if (container) this.#failures.recall(node, container);
   }
 
   get reported(): readonly LiveProblem[] {
@@ -139,17 +146,12 @@ export class Alerts {
     names: Names = { gone: [], answers: () => undefined },
   ): Alert | null {
     this.#gone.push(...names.gone);
-    const all = this.#failures.withWarnings(liveState, (problem) => this.#reported.has(keyOf(problem)));
+    const all = this.#withWarnings(liveState, now);
     const problems = all.filter(({ severity }) => severity !== 'note');
     const present = groupBy(problems, keyOf);
     const isNew = (key: string): boolean => {
-      const [told, now] = [this.#reported.get(key)?.[0], present.get(key)?.[0]];
-      if (told === undefined) return true;
-      return (
-        told.container !== undefined &&
-        now?.container !== undefined &&
-        isRelapse(told.container, now.container)
-      );
+      const newsAt = this.#newsAt(present.get(key)?.[0]) ?? Number.NEGATIVE_INFINITY;
+      return !this.#reported.has(key) || newsAt > (this.#toldAt.get(key) ?? Number.NEGATIVE_INFINITY);
     };
     const isOutOfSight = (problem: LiveProblem): boolean => {
       const despite = this.#seenDespite.get(keyOf(problem));
@@ -184,6 +186,8 @@ export class Alerts {
       const began = present.get(key);
       if (began === undefined) this.#reported.delete(key);
       else this.#reported.set(key, began);
+      if (began === undefined) this.#toldAt.delete(key);
+      else this.#toldAt.set(key, now);
     }
     const failing = hasError(this.reported);
     this.#owesHealth = !healthy && !failing;
@@ -195,6 +199,30 @@ export class Alerts {
       ...(withdrawn.length > 0 && { withdrawn }),
       ...(notes.length > 0 && { notes }),
     };
+  }
+
+  #newsAt({ node = '', container }: Partial<LiveProblem> = {}): number | undefined {
+    return container && this.#failures.newsAt(node, container.name);
+  }
+
+  /**
+   * A failed worker is a note, and so is a labeled container whose names do not suffer. Returns the problems, with a warning in place of
+   * each such note that began during the watch.
+   */
+  #withWarnings({ problems, datacenters, unreadContainers = [] }: LiveState, now: number): LiveProblem[] {
+    const unread = new Set(unreadContainers.map(({ node }) => node));
+    const open = new Set(this.reported.map(({ container }) => container?.id));
+    const byNode = groupBy(problems, ({ node }) => node);
+    for (const { name } of datacenters.flatMap(({ nodes }) => nodes)) {
+      const failures = byNode.get(name)?.flatMap(({ container }) => container ?? []) ?? [];
+      if (!unread.has(name)) this.#failures.next(name, failures, now, ({ id }) => open.has(id));
+    }
+    return problems.map((problem) => {
+      if (problem.severity !== 'note' || problem.container === undefined || problem.container.muted)
+        return problem;
+      const isOfWatch = this.#newsAt(problem) !== undefined || this.#reported.has(keyOf(problem));
+      return isOfWatch ? { ...problem, severity: 'warning' } : problem;
+    });
   }
 
   #newNotes(problems: readonly LiveProblem[]): LiveProblem[] {

@@ -1,55 +1,30 @@
 /** Finds the events of what runs beside the agents: resolvers, registrars and the containers of applications. Pure. */
 import { visibleIn } from '../reading.js';
-import { defined } from '../values/defined.js';
 import { type Evidence, lastKnown } from './evidence.js';
-import { type Failure, hasFailedAgain, isRelapse } from './new-failures.js';
+import { stateOf } from './failure.js';
+import { FailureHistory, type SeenFailure } from './failure-history.js';
 import { type Companion, FAILED_COMPANION } from './problems.js';
 import { RedeployEvents } from './redeploy-events.js';
 import type { FailedContainer, HostSurvey } from './survey.js';
-import type { CrashedWorker, LiveEvent } from './types.js';
+import type { LiveEvent } from './types.js';
 
 type Draft = Pick<LiveEvent, 'kind' | 'service' | 'container'>;
 
-interface FailingContainer extends Failure {
-  readonly event: Draft;
-}
-
-/** Returns a host's containers that are red or amber, by name. */
-function failingOn(labeled: readonly FailedContainer[], workers: readonly CrashedWorker[] = []) {
-  const failing = new Map<string, FailingContainer>();
-  for (const { name, kind, services, endedAt, restarting } of labeled) {
-    if (kind === 'unregistered') continue;
-    // Nothing proves a crash of a container that has only exited, as in a power cut.
-    const event: Draft =
-      kind === 'exit'
-        ? { kind: 'worker-failed', container: name }
-        : { kind: 'service-crashed', service: services[0] ?? name };
-    failing.set(name, {
-      ...defined({ endedAt, restarting }),
-      ...(kind === 'restarted' && { running: kind }),
-      event,
-    });
-  }
-  for (const worker of workers) {
-    const kind = worker.running === 'unhealthy' ? 'worker-unhealthy' : 'worker-failed';
-    failing.set(worker.name, { ...worker, event: { kind, container: worker.name } });
-  }
-  return failing;
-}
-
-/** A failure as it was when it became known. */
-interface KnownFailure extends Failure {
-  readonly hasEvent: boolean;
+/** Nothing proves a crash of a labeled container that has only exited, as in a power cut. */
+function eventOf(failure: SeenFailure & Partial<Pick<FailedContainer, 'services'>>): Draft {
+  const { name, kind, services } = failure;
+  if (services !== undefined && kind !== 'exit')
+    return { kind: 'service-crashed', service: services[0] ?? name };
+  return { kind: stateOf(failure) === 'unhealthy' ? 'worker-unhealthy' : 'worker-failed', container: name };
 }
 
 /** Compares with the last successful reading, so that neither a failed read nor a new watch hides a change. */
 export class HostEvents {
   readonly redeploys = new RedeployEvents();
   readonly #known = new Map<string, { readonly at: number; readonly failing: readonly string[] }>();
-  readonly #failures = new Map<
-    string,
-    { readonly at: number; readonly byName: ReadonlyMap<string, KnownFailure> }
-  >();
+  readonly #failures = new FailureHistory();
+  /** When the containers of each host were last read. */
+  readonly #readAt = new Map<string, number>();
 
   /** Returns the events since the last call. What is read for the first time has not changed. */
   next(evidence: Evidence, at: string): LiveEvent[] {
@@ -93,20 +68,18 @@ export class HostEvents {
     return failed === !fails ? [{ kind: `${companion}-${fails ? 'failed' : 'working'}` }] : [];
   }
 
-  #ofContainers({ host, failedContainers: reading, crashedWorkers }: HostSurvey): Draft[] {
-    const before = this.#failures.get(host);
-    if (reading?.state !== 'complete' || reading.at < (before?.at ?? 0)) return [];
-    const events: Draft[] = [];
-    const byName = new Map<string, KnownFailure>();
-    for (const [name, now] of failingOn(reading.value, crashedWorkers)) {
-      const known = before?.byName.get(name);
-      const hasChanged = known === undefined || (known.hasEvent ? isRelapse : hasFailedAgain)(known, now);
-      const hasEvent = hasChanged && before !== undefined;
-      if (hasEvent) events.push(now.event);
-      byName.set(name, hasChanged ? { ...now, hasEvent } : known);
-    }
-    this.#failures.set(host, { at: reading.at, byName });
-    const recovered = [...(before?.byName.keys() ?? [])].filter((name) => !byName.has(name));
-    return [...events, ...recovered.map((container): Draft => ({ kind: 'container-recovered', container }))];
+  #ofContainers({ host, failedContainers: reading, crashedWorkers = [], uninspected }: HostSurvey): Draft[] {
+    if (reading?.state !== 'complete' || reading.at < (this.#readAt.get(host) ?? 0)) return [];
+    this.#readAt.set(host, reading.at);
+    const { news, recovered } = this.#failures.next(
+      host,
+      [...reading.value.filter(({ kind }) => kind !== 'unregistered'), ...crashedWorkers],
+      reading.at,
+      ({ id = '' }) => uninspected?.includes(id) === true,
+    );
+    return [
+      ...news.map(eventOf),
+      ...recovered.map((container): Draft => ({ kind: 'container-recovered', container })),
+    ];
   }
 }

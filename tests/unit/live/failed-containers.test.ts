@@ -56,20 +56,23 @@ it('names the log of a crashed container, and lets no change wait for it', () =>
 });
 
 it.each([
-  [{}, ['start-container', 'container-log', 'containers']],
-  [{ restarting: true }, ['container-log', 'containers']],
-] as const)('keeps a crashed container with %j as data, and offers %j', (more, kinds) => {
-  const data = { id: 'a'.repeat(64), exitCode: 3, endedAt: 1000, ...more };
-  const failedContainers = mapReading(CRASH.failedContainers, (all) =>
-    all.map((one) => ({ ...one, ...data })),
-  );
-  const [crash] = statusOf(liveStateOf(onHost({ failedContainers }))).problems;
-  expect(crash?.container).toEqual({ ...data, name: 'api0', services: ['api'] });
-  expect(crash && ownRemedies(crash).map(({ kind }) => kind)).toEqual(kinds);
-  expect(english(besideButtons(msg`Crashed. ${crash?.hint ?? ''}`))).toBe(
-    'Crashed. Its log may show the cause.',
-  );
-});
+  [{}, 'down', ['start-container', 'container-log', 'containers']],
+  [{ restarting: true }, 'looping', ['container-log', 'containers']],
+] as const)(
+  'keeps a crashed container with %j as data with the state %s, and offers %j',
+  (more, state, kinds) => {
+    const data = { id: 'a'.repeat(64), exitCode: 3, endedAt: 1000, ...more };
+    const failedContainers = mapReading(CRASH.failedContainers, (all) =>
+      all.map((one) => ({ ...one, ...data })),
+    );
+    const [crash] = statusOf(liveStateOf(onHost({ failedContainers }))).problems;
+    expect(crash?.container).toEqual({ ...data, state, name: 'api0', services: ['api'] });
+    expect(crash && ownRemedies(crash).map(({ kind }) => kind)).toEqual(kinds);
+    expect(english(besideButtons(msg`Crashed. ${crash?.hint ?? ''}`))).toBe(
+      'Crashed. Its log may show the cause.',
+    );
+  },
+);
 
 it('advises a start instead of the log if Docker could not start a container', () => {
   const failedContainers = mapReading(CRASH.failedContainers, (all) =>

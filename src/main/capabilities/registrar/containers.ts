@@ -42,14 +42,13 @@ import { inTime, stopIfAborted } from '../../lib/wait.js';
 import { eachContainer } from '../../probes/container/each-container.js';
 import { readHostDns, unreadResolving } from '../dns/host-dns.js';
 import { resolvingOf } from '../dns/resolving.js';
-import { composeNames, crashOf, isWorker, staysDown } from './crashes.js';
+import { composeNames, failureOf, isWorker, staysDown } from './crashes.js';
 import { lastStatus, registrarHealth } from './health.js';
 import { withDigests } from './image-digests.js';
 import { readInterfaces } from './interfaces.js';
 import { type AgentView, listed, type Mapped, staleInstances } from './listing.js';
 import { type ExposedHost, exposureOf, HOSTS_AT_ONCE, withReach } from './reach.js';
 import type { RecentMembers } from './recent-members.js';
-import { runningFaults } from './running-faults.js';
 
 const QUICK_READ_MS = 20_000;
 
@@ -229,17 +228,15 @@ async function onHost(
         : health.problem;
   const status = health && (health.status ?? (await lastStatus(topology, connection)));
   const declared = (node.services ?? []).map(({ id }) => id);
+  const inspected = mapped.flatMap(({ run }) => run ?? []);
+  const facts = { status, agent: node.container, inspected: inspected as readonly InspectedContainer[] };
   const containers = mapped
     .filter(isWanted)
-    .map((one) => ({
-      ...one,
-      ...defined({ crash: health && one.run && crashOf(one, one.run, status, node.container) }),
-      ...(health && one.run && runningFaults(one, one.run, status, node.container)),
-    }))
+    .map((one) => ({ ...one, failure: health && one.run && failureOf(one, one.run, facts) }))
     .map((one) => listed(one, agent, health === undefined ? 'off' : health.status))
     .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
   return {
-    inspected: mapped.flatMap(({ run }) => run ?? []),
+    inspected,
     registrar: health?.state ?? 'off',
     ...(problem === undefined ? {} : { problem }),
     containers: isQuick ? containers : await withResolving(topology, node, connection, containers, mapped),

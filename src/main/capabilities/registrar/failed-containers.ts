@@ -2,13 +2,16 @@
 import type Docker from 'dockerode';
 import { REGISTRAR_LABEL } from '../../../shared/capabilities/registrar/desired/paths.js';
 import { asRunning } from '../../../shared/capabilities/registrar/labels/as-running.js';
+import { crashIn } from '../../../shared/capabilities/registrar/labels/exits.js';
 import { readSettings } from '../../../shared/capabilities/registrar/labels/labels.js';
 import { mapContainers } from '../../../shared/capabilities/registrar/labels/mapping.js';
 import { reasonMessage, reasonSeverity } from '../../../shared/capabilities/registrar/labels/messages.js';
+import { sharedNetwork } from '../../../shared/capabilities/registrar/labels/ports.js';
 import type { RegistrarStatus } from '../../../shared/capabilities/registrar/labels/status.js';
 import type { ContainerMapping, Reason } from '../../../shared/capabilities/registrar/labels/types.js';
-import { type ContainerCrash, groupName } from '../../../shared/capabilities/registrar/live/containers.js';
+import { groupName } from '../../../shared/capabilities/registrar/live/containers.js';
 import { OWN_LABELS } from '../../../shared/desired/own-containers.js';
+import { stillRuns } from '../../../shared/live/failure.js';
 import { nameTags } from '../../../shared/live/names/verdict.js';
 import type { FailedContainer } from '../../../shared/live/survey.js';
 import type { CrashedWorker } from '../../../shared/live/types.js';
@@ -19,9 +22,17 @@ import type { NodeLocation } from '../../engine/agents/servers.js';
 import type { HostConnection } from '../../host/types.js';
 import type { LabeledContainers } from '../contract.js';
 import { inspectContainers } from './containers.js';
-import { composeNames, crashOf, crashText, isWorker, mayBeWorker, uptimeMs } from './crashes.js';
+import {
+  composeNames,
+  type Failure,
+  failureOf,
+  failureText,
+  isWorker,
+  mayBeWorker,
+  recentCrash,
+  uptimeMs,
+} from './crashes.js';
 import { lastStatus } from './health.js';
-import { type RunningFaults, recentExit, runningFaults, runningFaultText } from './running-faults.js';
 
 /** Docker too counts a start as successful after this time. */
 const STARTED_MS = 10_000;
@@ -48,7 +59,11 @@ const hasJustStarted = ({ Labels, Status }: Docker.ContainerInfo): boolean =>
 const hasStartedThisHour = ({ Labels, Status }: Docker.ContainerInfo): boolean =>
   /^Up .*minute/.test(Status) && mayBeWorker(Labels);
 
-/** Returns the containers that may be failed workers. Docker lists the newest first; those that ended without an error come last. */
+/** Docker gives a start that failed an exit code, so only a shutdown can be the fault of a container that has ended with 0. */
+const hasFinished = ({ Id, Status }: Docker.ContainerInfo, status: RegistrarStatus | undefined): boolean =>
+  /^Exited \(0\)/.test(Status) && status?.exits?.[Id]?.shutdown === undefined;
+
+/** Returns the containers that may be failed workers: first those that fail now, then the latest unasked exits, and then the others. */
 function suspectsAmong(
   listed: readonly Docker.ContainerInfo[],
   status: RegistrarStatus | undefined,
@@ -56,14 +71,27 @@ function suspectsAmong(
   // One that keeps restarting runs between its crashes, and the registrar may not have recorded the last one yet.
   const mayHaveRestarted = (container: Docker.ContainerInfo): boolean =>
     hasJustStarted(container) ||
-    (hasStartedThisHour(container) && recentExit(container.Id, status) !== undefined);
-  const hasFinished = ({ Status }: Docker.ContainerInfo): boolean => /^Exited \(0\)/.test(Status);
+    (hasStartedThisHour(container) && recentCrash(container.Id, status) !== undefined);
+  const urgencyOf = (container: Docker.ContainerInfo): number => {
+    if (container.State === 'restarting' || isUnhealthyWorker(container)) return Number.MAX_SAFE_INTEGER;
+    if (hasFinished(container, status)) return -1;
+    const exit = status?.exits?.[container.Id];
+    return (exit?.shutdown ? exit : crashIn(exit))?.at ?? 0;
+  };
   return listed
     .filter(
       (container) => isIdleWorker(container) || isUnhealthyWorker(container) || mayHaveRestarted(container),
     )
-    .sort((a, b) => Number(hasFinished(a)) - Number(hasFinished(b)))
-    .slice(0, MAX_SUSPECTS);
+    .sort((a, b) => urgencyOf(b) - urgencyOf(a));
+}
+
+/** Returns the containers that share a network, and those whose networks they share. */
+function sharingAmong(listed: readonly Docker.ContainerInfo[]): Docker.ContainerInfo[] {
+  const ownerOf = ({ Id, HostConfig }: Docker.ContainerInfo) => sharedNetwork({ Id, Name: '', HostConfig });
+  const owners = listed.flatMap((container) => ownerOf(container) ?? []);
+  const isOwner = ({ Id, Names }: Docker.ContainerInfo): boolean =>
+    owners.some((owner) => Id.startsWith(owner) || Names.includes(`/${owner}`));
+  return listed.filter((container) => ownerOf(container) !== undefined || isOwner(container));
 }
 
 /** Returns the states of the registrar, of the containers that it may register, and of the workers that may have failed. */
@@ -89,12 +117,6 @@ export const containersPulse = (topology: Topology, listed: readonly Docker.Cont
 const preventsRegistration = (reason: Reason): boolean =>
   reasonSeverity(reason) === 'error' && reason.code !== 'removal-refused';
 
-/** Returns when a container crashed; 0 if that is unknown. Docker does not record when a later start failed, as after a reboot. */
-function endOf({ State, Created }: Docker.ContainerInspectInfo, { cause }: ContainerCrash): number {
-  if (cause !== 'start-failed') return Date.parse(State.FinishedAt);
-  return State.Status === 'created' ? Date.parse(Created) : 0;
-}
-
 const imageOf = (container: Docker.ContainerInspectInfo | undefined) =>
   defined({ image: container?.Config.Image });
 
@@ -114,43 +136,23 @@ function unregisteredService(
   return [{ name, kind: 'unregistered', message, services: written, instances: [] }];
 }
 
-/** @param written the names of services in its labels */
-function restartedService(
-  { id, name, services }: ContainerMapping,
-  faults: RunningFaults,
-  subject: Message,
-  written: readonly string[],
-): FailedContainer[] {
-  const message = runningFaultText(subject, faults);
-  if (faults.recentCrash === undefined || message === undefined) return [];
-  const { exitCode, endedAt } = faults.recentCrash;
-  const names = new Set(services.length > 0 ? services.map(({ Name }) => Name) : written);
-  return [{ name, id, kind: 'restarted', message, exitCode, endedAt, services: [...names], instances: [] }];
-}
-
-type WorkerFailure = Omit<CrashedWorker, 'datacenter' | 'node' | 'id' | 'name' | 'group'>;
-
-function crashedWorker(
-  run: Docker.ContainerInspectInfo,
-  crash: ContainerCrash,
-  subject: Message,
-): WorkerFailure {
-  const endedAt = endOf(run, crash);
+/** Returns what the survey stores of every failure. */
+function stored({ id, name }: ContainerMapping, failure: Failure, subject: Message) {
+  const { state, cause, exitCode, endedAt } = failure;
+  const hasExited = cause !== undefined && state !== 'cut-off';
   return {
-    message: crashText(subject, crash),
-    exitCode: crash.exitCode,
-    ...(run.State.Running && { restarting: true }),
-    ...(crash.cause === 'start-failed' && { notStarted: true }),
-    ...(endedAt > 0 && { endedAt }),
+    id,
+    name,
+    state,
+    message: failureText(subject, failure),
+    ...(hasExited && { exitCode }),
+    ...defined({ endedAt }),
   };
 }
 
-function faultyWorker(faults: RunningFaults, subject: Message): WorkerFailure | undefined {
-  const message = runningFaultText(subject, faults);
-  const { exitCode, endedAt } = faults.recentCrash ?? {};
-  const running = faults.unhealthy ? 'unhealthy' : 'restarted';
-  return message && { message, running, ...defined({ exitCode, endedAt }) };
-}
+const publishesPort = ({ HostConfig, Config }: Docker.ContainerInspectInfo): boolean =>
+  Object.keys({ ...HostConfig.PortBindings, ...(HostConfig.PublishAllPorts && Config.ExposedPorts) }).length >
+  0;
 
 /** @throws Docker's errors, and those of the connection */
 export async function failedContainers(
@@ -159,13 +161,12 @@ export async function failedContainers(
   connection: HostConnection,
   listed: readonly Docker.ContainerInfo[],
 ): Promise<LabeledContainers> {
-  const mayHideCrash = (container: Docker.ContainerInfo): boolean =>
-    hasStartedThisHour(container) && !mayBeService(topology, container);
-  const earlierStatus = listed.some(mayHideCrash) ? await lastStatus(topology, connection) : undefined;
-  const suspects = new Set(suspectsAmong(listed, earlierStatus));
-  const candidates = listed.filter(
-    (container) => mayBeService(topology, container) || suspects.has(container),
-  );
+  const others = listed.filter((container) => !mayBeService(topology, container));
+  const needsExits = others.length > MAX_SUSPECTS || others.some(hasStartedThisHour);
+  const earlierStatus = needsExits ? await lastStatus(topology, connection) : undefined;
+  const suspects = suspectsAmong(others, earlierStatus);
+  const chosen = new Set([...suspects.slice(0, MAX_SUSPECTS), ...sharingAmong(listed)]);
+  const candidates = listed.filter((container) => mayBeService(topology, container) || chosen.has(container));
   if (candidates.length === 0) return { failed: [], started: [], crashedWorkers: [] };
   const dependsOnOthers = candidates.some(
     (container) =>
@@ -180,19 +181,26 @@ export async function failedContainers(
   );
   // The registrar records an exit a moment after Docker, so its file is read last.
   const status = await lastStatus(topology, connection);
+  const facts = { status, agent, inspected };
   const subjectOf = (name: string): Message => msg`container ${name} on ${host}`;
   const failed = mappings.flatMap((mapping, index): FailedContainer[] => {
-    const [run, container, { id, name }] = [all[index], inspected[index], mapping];
+    const [run, container] = [all[index], inspected[index]];
     if (run === undefined || container === undefined || isWorker(mapping, run, agent)) return [];
-    const subject = subjectOf(name);
+    const subject = subjectOf(mapping.name);
     const written = readSettings(container, options).flatMap(
       (one) => (one.name === 'name' && one.value) || [],
     );
-    const crash = crashOf(mapping, run, status, agent);
-    if (crash === undefined)
+    const failure = failureOf(mapping, run, facts);
+    const unregistered = run.State.Running ? unregisteredService(mapping, status, subject, written) : [];
+    if (failure === undefined) return unregistered;
+    const namesOf = (services: ContainerMapping['services']): string[] => [
+      ...new Set(services.length > 0 ? services.map(({ Name }) => Name) : written),
+    ];
+    const common = stored(mapping, failure, subject);
+    if (stillRuns(failure.state))
       return [
-        ...restartedService(mapping, runningFaults(mapping, run, status, agent), subject, written),
-        ...(run.State.Running ? unregisteredService(mapping, status, subject, written) : []),
+        { ...common, kind: 'restarted', services: namesOf(mapping.services), instances: [] },
+        ...unregistered,
       ];
     const own = mapContainers([asRunning(container)], options).flatMap(({ services }) => services);
     const hasStarted = run.State.Status === 'running' && uptimeMs(run, status) >= STARTED_MS;
@@ -201,23 +209,16 @@ export async function failedContainers(
       one !== mapping || hasStarted ? one.services.map(({ ID }) => ID) : [],
     );
     const lost = own.filter(({ ID }) => !served.includes(ID));
-    const endedAt = endOf(run, crash);
     return [
       {
-        name,
-        id,
-        exitCode: crash.exitCode,
-        ...(run.State.Running && { restarting: true }),
-        kind: crash.cause === 'unknown' ? 'exit' : 'crash',
-        ...(crash.cause === 'start-failed' && { notStarted: true }),
-        message: crashText(subject, crash),
+        ...common,
+        kind: failure.cause === 'unknown' ? 'exit' : 'crash',
         ...imageOf(run),
-        services: [...new Set(own.length > 0 ? own.map(({ Name }) => Name) : written)],
+        services: namesOf(own),
         instances: lost.map(({ ID }) => ID),
         ...(own.length > 0 && {
           provides: lost.map(({ ID, Name, Tags }) => ({ id: ID, service: Name, tags: nameTags(Tags) })),
         }),
-        ...(endedAt > 0 && { endedAt }),
       },
     ];
   });
@@ -229,15 +230,20 @@ export async function failedContainers(
       : [];
   });
   const crashedWorkers = mappings.flatMap((mapping, index): CrashedWorker | [] => {
-    const [run, { id, name }] = [all[index], mapping];
-    if (run === undefined || !isWorker(mapping, run, agent)) return [];
-    const crash = crashOf(mapping, run, status, agent);
-    const failure =
-      crash === undefined
-        ? faultyWorker(runningFaults(mapping, run, status, agent), subjectOf(name))
-        : crashedWorker(run, crash, subjectOf(name));
-    if (failure === undefined) return [];
-    return { datacenter, node, id, name, group: groupName({ name, ...composeNames(run) }), ...failure };
+    const [run, { name }] = [all[index], mapping];
+    const failure = run && isWorker(mapping, run, agent) ? failureOf(mapping, run, facts) : undefined;
+    if (run === undefined || failure === undefined) return [];
+    const group = groupName({ name, ...composeNames(run) });
+    return {
+      datacenter,
+      node,
+      group,
+      ...stored(mapping, failure, subjectOf(name)),
+      ...(publishesPort(run) && { publishes: true }),
+    };
   });
-  return { failed, started, crashedWorkers };
+  const uninspected = (dependsOnOthers ? [] : suspects)
+    .filter((container) => !chosen.has(container) && !hasFinished(container, earlierStatus))
+    .map(({ Id }) => Id);
+  return { failed, started, crashedWorkers, ...(uninspected.length > 0 && { uninspected }) };
 }

@@ -22,8 +22,7 @@ import { show } from '../../../shared/topology/text.js';
 import { defined } from '../../../shared/values/defined.js';
 import { addressOf, isLoopback } from '../../../shared/values/index.js';
 import type { NodeInstance } from '../../consul/instances.js';
-import { crashText } from './crashes.js';
-import { runningFaultText } from './running-faults.js';
+import { type Failure, failureText, listedFailure } from './crashes.js';
 
 /** A node's instances at its agent and in the catalog. */
 export interface AgentView {
@@ -42,16 +41,14 @@ export type Mapped = ContainerMapping &
     | 'remarks'
     | 'own'
     | 'project'
-    | 'crash'
     | 'composeService'
     | 'imageId'
     | 'exitCode'
     | 'defines'
     | 'worker'
-    | 'recentCrash'
-    | 'unhealthy'
     | 'noRestartPolicy'
   > & {
+    readonly failure?: Failure | undefined;
     readonly ignoredVariables?: readonly string[];
   };
 
@@ -72,15 +69,6 @@ function healthOf(
   };
 }
 
-/** Returns how a container has failed, and what to do; undefined if it has not. */
-function failureText(mapped: Mapped): Message | undefined {
-  const { name, state, crash, unhealthy } = mapped;
-  const fault = crash === undefined ? runningFaultText(name, mapped) : crashText(name, crash);
-  const notStarted = crash?.cause === 'start-failed';
-  const restarting = state === 'running' || state === 'restarting';
-  return fault && msg`${fault}. ${failureAdvice(name, { notStarted, restarting, unhealthy })}`;
-}
-
 /**
  * Returns a container as it is listed.
  * @param agent undefined if it does not answer
@@ -91,10 +79,8 @@ export function listed(
   agent: AgentView | undefined,
   registrar: RegistrarStatus | 'off' | undefined,
 ): ListedContainer {
-  const { id, name, image, state, remarks = [], own, project, crash, ignoredVariables = [] } = mapped;
-  const { composeService, imageId, exitCode, defines, worker, recentCrash, unhealthy, noRestartPolicy } =
-    mapped;
-  const failure = failureText(mapped);
+  const { id, name, image, state, remarks = [], own, project, failure, ignoredVariables = [] } = mapped;
+  const { composeService, imageId, exitCode, defines, worker, noRestartPolicy } = mapped;
   const reasons = [
     ...mapped.reasons,
     ...(typeof registrar === 'object' ? (registrar.containers[id] ?? []) : []),
@@ -111,9 +97,14 @@ export function listed(
     }),
   );
   const sentences = [
-    ...(failure === undefined ? [] : [failure]),
+    ...(failure === undefined
+      ? []
+      : [msg`${failureText(name, failure)}. ${failureAdvice(name, failure.state)}`]),
     ...reasons
-      .filter(({ code }) => failure === undefined || (code !== 'not-running' && code !== 'not-labelled'))
+      .filter(
+        ({ code }) =>
+          failure === undefined || !['not-running', 'not-labelled', 'network-lost'].includes(code),
+      )
       .map((reason) =>
         own && reason.code === 'not-labelled' ? msg`Raftyard manages it.` : reasonMessage(reason),
       ),
@@ -138,11 +129,11 @@ export function listed(
     ...defined({ imageId, project, composeService }),
     state,
     services,
-    ...defined({ exitCode, defines, worker, recentCrash, unhealthy, noRestartPolicy }),
+    ...defined({ exitCode, defines, worker, noRestartPolicy }),
     ...(first === undefined ? {} : { reason: others.reduce((all, one) => msg`${all} ${one}`, first) }),
     refused: reasons.some((reason) => reasonSeverity(reason) === 'error'),
     ...(remarks.length === 0 ? {} : { remarks }),
-    ...(crash && { crash }),
+    ...(failure && listedFailure(failure)),
     ...(own ? { own } : {}),
   };
 }

@@ -12,7 +12,7 @@ import { type Message, msg } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { inspectContainers } from '../../capabilities/registrar/containers.js';
-import { crashOf, isWorker, mayBeWorker } from '../../capabilities/registrar/crashes.js';
+import { failureOf, isWorker, mayBeWorker } from '../../capabilities/registrar/crashes.js';
 import { lastStatus } from '../../capabilities/registrar/health.js';
 import type { HostConnection } from '../../host/types.js';
 
@@ -59,8 +59,8 @@ export function judgeTarget(
       msg`the container ${name} is a Swarm task`,
       msg`Swarm replaces a task that has ended.`,
     );
-  const crash = crashOf(mapping, run, status, agent);
-  if (run.State.Restarting || (run.State.Running && crash !== undefined))
+  const failure = failureOf(mapping, run, { status, agent, inspected });
+  if (run.State.Restarting || failure?.state === 'looping')
     throw refusal(
       'conflict',
       msg`Docker is already restarting ${name}`,
@@ -78,7 +78,7 @@ export function judgeTarget(
   const services = [...new Set(own.length > 0 ? own.map(({ Name }) => Name) : written)];
   const isJob = isWorker(mapping, run, agent) || !mayBeWorker(run.Config.Labels);
   if (isJob) return 'worker';
-  return { services, instances: own.map(({ ID }) => ID), hasCrashed: crash !== undefined };
+  return { services, instances: own.map(({ ID }) => ID), hasCrashed: failure !== undefined };
 }
 
 /** Reads a container anew, because the window's state may be old. @throws as {@link judgeTarget}, and Docker's errors */

@@ -1,11 +1,13 @@
 /** The rules on containers that have failed or cannot be registered. */
 
-import { msg } from '../../text/index.js';
+import { complete, partial } from '../../reading.js';
+import { msg, plural } from '../../text/index.js';
 import { defined } from '../../values/defined.js';
 import { isMuted } from '../../values/muted.js';
 import { isNameMuted, MUTED_STATES, muteText, workerMute } from '../../values/mutes.js';
 import { failureAdvice } from '../container-advice.js';
 import type { Evidence } from '../evidence.js';
+import { stateOf, withFlags } from '../failure.js';
 import { instancesOfCrash } from '../names/crashes.js';
 import { judgedInstance } from '../names/index.js';
 import type { JudgedInstance } from '../names/types.js';
@@ -20,25 +22,23 @@ interface Place {
   readonly host: string;
 }
 
-function dataOf(container: FailedContainer, isAccepted: boolean): Pick<LiveProblem, 'container'> {
-  const { id, name, kind, services, exitCode, endedAt, restarting } = container;
+/** Returns a failure as a problem has it. */
+function dataOf(
+  failure: FailedContainer | CrashedWorker,
+  more: Pick<CrashedContainer, 'services' | 'group'>,
+  isAccepted: boolean,
+): Pick<LiveProblem, 'container'> {
+  const { id, name, exitCode, endedAt } = failure;
   if (id === undefined) return {};
-  const data: CrashedContainer = {
-    id,
-    name,
-    ...defined({ exitCode, endedAt, restarting }),
-    ...(kind === 'restarted' && { running: kind }),
-    ...(isAccepted && { muted: true }),
-    services,
-  };
-  return { container: data };
+  const own = { id, name, ...defined({ exitCode, endedAt }), ...withFlags(stateOf(failure)) };
+  return { container: { ...own, ...more, ...(isAccepted && { muted: true }) } };
 }
 
 function labeledProblems(container: FailedContainer, at: Place, evidence: Evidence): LiveProblem[] {
-  const { name, kind, message, services, notStarted, restarting } = container;
+  const { name, kind, message, services } = container;
   const place = { ...at, ...defined({ service: services[0] }) };
   if (kind === 'unregistered') return [problem('container-unregistered', place, message)];
-  const hint = failureAdvice(name, { notStarted, restarting: restarting || kind === 'restarted' });
+  const hint = failureAdvice(name, stateOf(container));
   const verdicts = instancesOfCrash(container).map(({ service, id }) => ({
     service,
     verdict: judgedInstance(evidence, { ...at, service, id }),
@@ -49,7 +49,7 @@ function labeledProblems(container: FailedContainer, at: Place, evidence: Eviden
   if (lost.length > 0)
     return [...new Set(lost)].map((service) => ({
       ...problem('service-crashed', { ...place, service }, message, hint),
-      ...dataOf(container, false),
+      ...dataOf(container, { services }, false),
     }));
   const isServiceMuted = (service: string): boolean =>
     MUTED_STATES.some((state) => isNameMuted(evidence.mutes ?? [], { ...at, service, state }));
@@ -61,36 +61,47 @@ function labeledProblems(container: FailedContainer, at: Place, evidence: Eviden
   return [
     {
       ...problem('container-crashed', place, message, hint),
-      ...dataOf(container, isAccepted),
+      ...dataOf(container, { services }, isAccepted),
       ...(degraded !== undefined && { severity: 'warning' as const, service: degraded }),
     },
   ];
 }
 
 function workerProblem(worker: CrashedWorker, place: Place, { mutes }: Evidence): LiveProblem {
-  const { datacenter: _datacenter, node: _node, notStarted, message: written, ...data } = worker;
-  const message = written ?? msg`container ${data.name} on ${place.host} has crashed`;
-  const container = { ...data, services: [] };
-  const entry = workerMute(data.group);
-  if (isMuted(mutes, { ...place, ...entry }))
-    return {
-      ...problem('worker-failed', place, msg`${message}, and the document mutes that`),
-      container: { ...container, muted: true },
-    };
-  const advice = failureAdvice(data.name, {
-    notStarted,
-    restarting: data.restarting || data.running === 'restarted',
-    unhealthy: data.running === 'unhealthy',
-  });
-  const hint = msg`${advice} ${msg`To accept its failures, add ${muteText(entry)} to mute.`}`;
-  return { ...problem('worker-failed', place, message, hint), container };
+  const { name, group, publishes, message = msg`container ${name} on ${place.host} has crashed` } = worker;
+  const entry = workerMute(group);
+  const isAccepted = isMuted(mutes, { ...place, ...entry });
+  const data = dataOf(worker, { group, services: [] }, isAccepted);
+  if (isAccepted)
+    return { ...problem('worker-failed', place, msg`${message}, and the document mutes that`), ...data };
+  const state = stateOf(worker);
+  // Somebody calls a published port, as visitors do that of a proxy.
+  const code = publishes && state !== 'restarted' ? 'container-down' : 'worker-failed';
+  const hint = msg`${failureAdvice(name, state)} ${msg`To accept its failures, add ${muteText(entry)} to mute.`}`;
+  return { ...problem(code, place, message, hint), ...data };
+}
+
+/** Returns a reading with a gap if some containers that may have failed were not inspected. */
+function inspection(left: number) {
+  const reason = plural(
+    left,
+    msg`too many have ended, so 1 older container was not inspected; remove those that you no longer need`,
+    msg`too many have ended, so ${left} older containers were not inspected; remove those that you no longer need`,
+  );
+  return left === 0 ? complete(true) : partial(true, { cause: 'sampled', reason });
 }
 
 export const FAILED_CONTAINER_RULES: readonly Rule[] = [
   rule({
     subject: msg`labeled containers`,
     // One reading has the workers too, so its gap can hide them.
-    codes: ['service-crashed', 'container-crashed', 'container-unregistered', 'worker-failed'],
+    codes: [
+      'service-crashed',
+      'container-crashed',
+      'container-unregistered',
+      'container-down',
+      'worker-failed',
+    ],
     over: eachHost,
     needs: ({ failedContainers }) => failedContainers && { failedContainers },
     check: ({ failedContainers }, { host, ofNode }, { evidence }) =>
@@ -98,10 +109,12 @@ export const FAILED_CONTAINER_RULES: readonly Rule[] = [
   }),
   rule({
     subject: msg`workers`,
-    codes: ['worker-failed'],
+    // Its gap hides only the containers that it names, which `gapsOver` knows.
+    codes: [],
     over: eachHost,
     // A watcher keeps the last workers of a host that it cannot read.
-    needs: () => ({}),
+    needs: ({ uninspected = [] }) => ({ inspection: inspection(uninspected.length) }),
+    acceptsPartial: true,
     check: (_readings, { host, ofNode, crashedWorkers = [] }, { evidence }) =>
       crashedWorkers.map((worker) => workerProblem(worker, { ...ofNode, host }, evidence)),
   }),

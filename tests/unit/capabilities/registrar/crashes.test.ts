@@ -1,17 +1,16 @@
 import { expect, it } from 'vitest';
 import {
   composeNames,
-  crashOf,
+  failureOf,
+  listedFailure,
   type Run,
   staysDown,
 } from '../../../../src/main/capabilities/registrar/crashes.js';
 import { listed } from '../../../../src/main/capabilities/registrar/listing.js';
-import { runningFaults } from '../../../../src/main/capabilities/registrar/running-faults.js';
 import type { ContainerExit } from '../../../../src/shared/capabilities/registrar/labels/exits.js';
 import { remarksOf } from '../../../../src/shared/capabilities/registrar/live/remarks.js';
 import { workloadsIn } from '../../../../src/shared/capabilities/registrar/live/workloads.js';
 import { english } from '../../../../src/shared/text/index.js';
-import { defined } from '../../../../src/shared/values/defined.js';
 
 const STARTED = 1_000_000;
 
@@ -52,7 +51,9 @@ function readingsOf({
 }
 
 function verdict(given: Case): string | undefined {
-  const crash = crashOf(...readingsOf(given));
+  const [mapping, run, status, agent] = readingsOf(given);
+  const failure = failureOf(mapping, run, { status, agent, inspected: [] });
+  const crash = failure && listedFailure(failure).crash;
   return crash && `${crash.cause} ${crash.error ?? crash.exitCode}`;
 }
 
@@ -113,8 +114,7 @@ function worker(given: Case) {
   const [mapping, run, status, agent] = readingsOf({ reason: 'not-labelled', ...given });
   const judged = {
     ...composeNames(run),
-    ...defined({ crash: crashOf(mapping, run, status, agent) }),
-    ...runningFaults(mapping, run, status, agent),
+    failure: failureOf(mapping, run, { status, agent, inspected: [] }),
     ...(staysDown(mapping, run, agent) && { noRestartPolicy: true as const }),
   };
   return listed({ ...mapping, ...judged, image: 'api', state: run.State.Status }, undefined, status);

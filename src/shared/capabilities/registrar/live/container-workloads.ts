@@ -1,4 +1,5 @@
 /** Turns one container into workloads. Pure. */
+import { type FailureState, withFlags } from '../../../live/failure.js';
 import type { PortReach } from '../../../probes/reach.js';
 import { type ContainerService, groupName, type ListedContainer } from './containers.js';
 import { type Crash, OVERTAKEN, type ReportedCrash } from './crashes.js';
@@ -26,12 +27,17 @@ export function reachesOf(container: ListedContainer, service?: string): Partial
 /** Returns the instances that a container provides, or would provide if it ran. */
 export const instancesOf = ({ services, defines }: ListedContainer) => defines ?? services;
 
-const crashOf = ({ id, name, state, crash }: ListedContainer): Crash => ({
-  id,
-  name,
-  ...(crash && { exitCode: crash.exitCode }),
-  ...((state === 'running' || state === 'restarting') && { restarting: true }),
-});
+function listedState({ state, crash }: ListedContainer): FailureState {
+  if (crash?.cause === 'network-lost') return 'cut-off';
+  if (crash?.cause === 'start-failed' || crash?.cause === 'not-returned') return 'not-started';
+  return state === 'running' || state === 'restarting' ? 'looping' : 'down';
+}
+
+function crashOf(listed: ListedContainer): Crash {
+  const { id, name, crash } = listed;
+  const state = listedState(listed);
+  return { id, name, ...(crash && state !== 'cut-off' && { exitCode: crash.exitCode }), ...withFlags(state) };
+}
 
 /** Returns a workload for each service of a container that has crashed, or one for a worker. */
 export function workloadsOfCrash(

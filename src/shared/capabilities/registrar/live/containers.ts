@@ -31,9 +31,19 @@ export interface ListedPort extends PortReach {
 }
 
 export interface ContainerCrash {
-  /** `failed`: the registrar saw it exit without a request to stop. `unknown`: the registrar did not see the exit. */
-  readonly cause: 'out-of-memory' | 'restart-loop' | 'failed' | 'unknown' | 'start-failed';
+  /** `failed`: the registrar saw it exit without a request to stop. `unknown`: the registrar did not see the exit. `not-returned`: it ran until a shutdown. */
+  readonly cause:
+    | 'out-of-memory'
+    | 'restart-loop'
+    | 'failed'
+    | 'unknown'
+    | 'start-failed'
+    | 'not-returned'
+    | 'network-lost';
+  /** 0 for `network-lost`, with which it still runs. */
   readonly exitCode: number;
+  /** The container whose network it shared, for `network-lost`. */
+  readonly owner?: string;
   /** Docker's error, for `start-failed`. */
   readonly error?: string;
 }
@@ -83,7 +93,7 @@ export interface ListedContainer {
   readonly reason?: Message;
   /** Its labels define a service but are invalid or not allowed. */
   readonly refused: boolean;
-  /** Present if it has ended with an error, keeps restarting, or could not be started. For a worker, the cause is never `unknown`. */
+  /** Present if it has ended with an error, keeps restarting, was not started, or has lost its network. For a worker, the cause is never `unknown`. */
   readonly crash?: ContainerCrash;
   /** Present if it runs, and has no `crash`. */
   readonly recentCrash?: RecentCrash;

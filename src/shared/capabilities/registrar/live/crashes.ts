@@ -35,11 +35,11 @@ export interface SeenContainers extends HostContainers {
 
 /** Returns the crashes by {@link placeOf}. A container has an entry for each problem and verdict that names it. */
 export const reportedCrashes = oncePer(({ problems, verdicts = [] }: LiveState) => {
-  const ofProblems = problems.flatMap(({ code, datacenter, node = '', container }): ReportedCrash | [] => {
+  const ofProblems = problems.flatMap(({ datacenter, node = '', container }): ReportedCrash | [] => {
     if (container === undefined || container.running !== undefined) return [];
     const { services, ...crash } = container;
     // A worker is reported only with proof. For a service, its verdict has the proof.
-    const isProven = code === 'worker-failed';
+    const isProven = container.group !== undefined;
     return { datacenter, node, name: crash.name, crash, services, isProven, isMuted: crash.muted === true };
   });
   const ofVerdicts = verdicts.flatMap(({ datacenter, service, troubled }) =>

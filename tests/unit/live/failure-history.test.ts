@@ -3,10 +3,10 @@ import { expect, it } from 'vitest';
 import type { Evidence } from '../../../src/shared/live/evidence.js';
 import { HostEvents } from '../../../src/shared/live/host-events.js';
 import { Alerts, type LiveProblem } from '../../../src/shared/live/index.js';
-import type { Failure } from '../../../src/shared/live/new-failures.js';
 import { ownRemedies } from '../../../src/shared/live/remedies.js';
 import { gapsOver } from '../../../src/shared/live/rules/index.js';
 import type { FailedContainer, HostSurvey } from '../../../src/shared/live/survey.js';
+import type { CrashedWorker } from '../../../src/shared/live/types.js';
 import { complete } from '../../../src/shared/reading.js';
 import { msg } from '../../../src/shared/text/index.js';
 import { muteEntry } from '../../../src/shared/topology/mute.js';
@@ -19,7 +19,7 @@ const onHost = (readings: Partial<HostSurvey>): Evidence =>
   withSurvey(BASE, { hosts: [hostSurvey('node1', { failedContainers: complete([], 1), ...readings })] });
 
 const MAIL = { datacenter: 'dc1', node: 'node1', group: 'mail' };
-const workers = (...failures: Failure[]): Evidence =>
+const workers = (...failures: Pick<CrashedWorker, 'state' | 'endedAt'>[]): Evidence =>
   onHost({
     crashedWorkers: failures.map((failure, index) => ({
       ...MAIL,
@@ -30,10 +30,12 @@ const workers = (...failures: Failure[]): Evidence =>
   });
 const FINE = workers();
 const UNREAD = onHost({ failedContainers: failed('timeout') });
-const UNHEALTHY = workers({ running: 'unhealthy' });
-const dead = (endedAt: number) => workers({ endedAt });
-const loops = (endedAt: number) => workers({ endedAt, restarting: true });
-const amber = (endedAt: number) => workers({ endedAt, running: 'restarted' });
+const UNHEALTHY = workers({ state: 'unhealthy' });
+const MINUTE = 60_000;
+const dead = (minute: number) => workers({ endedAt: minute * MINUTE, state: 'down' });
+const loops = (minute: number) => workers({ endedAt: minute * MINUTE, state: 'looping' });
+const amber = (minute: number) => workers({ endedAt: minute * MINUTE, state: 'restarted' });
+const fiveTimes = (seen: Evidence): Evidence[] => Array(5).fill(seen);
 const muted = (seen: Evidence): Evidence => ({
   ...seen,
   mutes: [{ code: 'worker-failed', service: 'mail' }],
@@ -59,7 +61,16 @@ function told(readings: readonly Evidence[], alerts = new Alerts()): string[] {
 
 function recorded(readings: readonly Evidence[]): string[] {
   const events = new HostEvents();
-  return readings.flatMap((seen) => events.next(seen, '').map(({ kind }) => kind));
+  const readAt = (seen: Evidence, at: number): Evidence =>
+    withSurvey(seen, {
+      hosts: seen.survey.hosts.map((host) => ({
+        ...host,
+        failedContainers: host.failedContainers && { ...host.failedContainers, at },
+      })),
+    });
+  return readings.flatMap((seen, index) =>
+    events.next(readAt(seen, index * MINUTE), '').map(({ kind }) => kind),
+  );
 }
 
 const [FAILED, RECOVERED] = ['worker-failed', 'container-recovered'];
@@ -70,8 +81,27 @@ it.each<[string, Evidence[], string, string[]]>([
   [
     'a loop',
     [FINE, amber(1), loops(2), amber(3), loops(4), FINE],
-    '- began - - - ended',
-    [FAILED, RECOVERED],
+    '- began began - - ended',
+    [FAILED, FAILED, RECOVERED],
+  ],
+  [
+    'a loop after a start',
+    [FINE, dead(1), amber(1), loops(2), loops(3)],
+    '- began - began -',
+    [FAILED, FAILED],
+  ],
+  ['a loop that Docker gives up', [FINE, loops(1), dead(1), dead(1)], '- began began -', [FAILED, FAILED]],
+  [
+    'a loop beside failed reads',
+    [FINE, loops(1), ...fiveTimes(UNREAD), UNREAD, loops(9)],
+    '- began - - - - - - -',
+    [FAILED],
+  ],
+  [
+    'a second failed HEALTHCHECK within the hour of a crash',
+    [FINE, amber(1), UNHEALTHY, amber(1), UNHEALTHY, ...fiveTimes(amber(1)), amber(1), UNHEALTHY],
+    '- began began - - - - - - - - began',
+    [FAILED, 'worker-unhealthy', 'worker-unhealthy'],
   ],
   [
     'a crash after a start',
@@ -81,7 +111,7 @@ it.each<[string, Evidence[], string, string[]]>([
   ],
   [
     'a second replica',
-    [FINE, dead(1), workers({ endedAt: 1 }, { endedAt: 2 })],
+    [FINE, dead(1), workers({ endedAt: MINUTE }, { endedAt: 2 * MINUTE })],
     '- began began',
     [FAILED, FAILED],
   ],
@@ -118,6 +148,7 @@ it('keeps a warning open after a restart of the app', () => {
   told([FINE, dead(1)], before);
   expect(before.reported).toMatchObject([{ code: 'worker-failed', severity: 'warning' }]);
   expect(told([dead(1), FINE], new Alerts(before.reported))).toEqual(['-', 'ended']);
+  expect(told([dead(2)], new Alerts(before.reported))).toEqual(['began']);
 });
 
 it('offers a valid mute for a worker, and no start while it runs', () => {
