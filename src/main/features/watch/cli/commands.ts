@@ -21,6 +21,7 @@ import { notCheckedLines } from '../../status/cli/not-checked.js';
 import { healthText } from '../../status/cli/print.js';
 import { adviceLines, adviser } from '../../status/cli/remedies.js';
 import { watchProblems } from '../operations.js';
+import { type Entry, summaryOf } from './summary.js';
 
 export interface WatchOptions extends VaultOptions {
   readonly onChange?: string;
@@ -36,25 +37,27 @@ interface Change extends Alert {
 }
 
 const COMMAND_MS = 60_000;
-/** Systems limit the size of the environment; standard input has everything. */
-const MAX_SUMMARY = 4000;
 
 const TITLES = { error: msg`problem:`, warning: msg`warning:`, note: msg`note:` };
 
 /** @param qualified the words that replace "healthy" */
-const linesOf = (
+const entriesOf = (
   { cluster, healthy, unknown, began, ended, withdrawn = [], notes = [] }: Change,
   qualified: Message | undefined,
   style: Style,
-): string[] => [
-  `${style.say(cluster)}: ${healthText(healthy, unknown === true, style, qualified)}`,
-  ...foldedByName([...began, ...notes]).flatMap((one) => [
-    `  ${style(one.severity === 'error' ? 'red' : 'yellow', TITLES[one.severity])} ${style.say(one.message)}`,
-    ...adviceLines(one, style),
-  ]),
-  ...foldedByName(ended).map(({ message }) => `  ${style('green', msg`resolved:`)} ${style.say(message)}`),
+): Entry[] => [
+  [`${style.say(cluster)}: ${healthText(healthy, unknown === true, style, qualified)}`],
+  ...foldedByName([...began, ...notes]).map(
+    (one): Entry => [
+      `  ${style(one.severity === 'error' ? 'red' : 'yellow', TITLES[one.severity])} ${style.say(one.message)}`,
+      ...adviceLines(one, style),
+    ],
+  ),
+  ...foldedByName(ended).map(
+    ({ message }): Entry => [`  ${style('green', msg`resolved:`)} ${style.say(message)}`],
+  ),
   ...foldedByName(withdrawn).map(
-    ({ message }) => `  ${style('dim', msg`no longer reported:`)} ${style.say(message)}`,
+    ({ message }): Entry => [`  ${style('dim', msg`no longer reported:`)} ${style.say(message)}`],
   ),
 ];
 
@@ -92,7 +95,7 @@ async function runCommand(app: App, command: string, change: Change, summary: st
         RAFTYARD_FILE: change.file,
         RAFTYARD_CLUSTER: change.cluster,
         RAFTYARD_HEALTHY: String(change.healthy),
-        RAFTYARD_SUMMARY: summary.slice(0, MAX_SUMMARY),
+        RAFTYARD_SUMMARY: summary,
       },
     });
     // The command need not read it.
@@ -121,7 +124,10 @@ export async function watch(
   const commands = new PQueue({ concurrency: 1 });
   const wasHealthy = new Map<string, boolean>();
   const emit = (change: Change, qualified: Message | undefined, gaps: readonly string[]): void => {
-    const [first, ...more] = [...linesOf(change, qualified, app.style), ...gaps.map((line) => `  ${line}`)];
+    const [first, ...more] = [
+      ...entriesOf(change, qualified, app.style).flat(),
+      ...gaps.map((line) => `  ${line}`),
+    ];
     if (app.json) app.event(change);
     else
       for (const line of [`${app.style('dim', `${change.at.slice(0, 19)}Z`)} ${first}`, ...more])
@@ -132,7 +138,8 @@ export async function watch(
       began.length + ended.length + withdrawn.length === 0 &&
       wasHealthy.get(file) === healthy;
     wasHealthy.set(file, healthy);
-    const summary = linesOf(change, qualified, styleIn(app.language, false)).join('\n');
+    const plain = styleIn(app.language, false);
+    const summary = summaryOf(entriesOf(change, qualified, plain), plain.say);
     if (onChange !== undefined && !isOnlyNotes)
       void commands.add(() => runCommand(app, onChange, change, summary));
     if (untilProblem === true && hasError(began)) over.abort();
