@@ -22,13 +22,16 @@ import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { saysTokenIsUnknown } from '../../consul/refusals.js';
 import { type AccessContext, type AgentRoute, openCluster } from '../../engine/access/index.js';
+import { isInDocker } from '../../engine/observe/containers.js';
 import { observe } from '../../engine/observe/index.js';
 import { HostLink, REFUSALS } from '../../engine/observe/link.js';
 import type { HostConnector, HostLease } from '../../host/types.js';
-import { inSteps, letOthersRun, pause } from '../../lib/wait.js';
+import { inSteps, letOthersRun } from '../../lib/wait.js';
+import { HEARTBEAT_MS, Schedule } from './schedule.js';
 import { REST_PER_HOST_MS } from './survey.js';
 
-const HEARTBEAT_MS = 5000;
+/** Up to this size, a watch logs in to every host each minute, which costs more than keeping the connections. */
+const MAX_LISTENED_HOSTS = 30;
 const REFUSED_MS = 60 * 60_000;
 /** Interval between full checks while the polled state is unchanged: disks, clocks and certificates change slowly. */
 const FULL_CHECK_MS = { healthy: 10 * 60_000, unhealthy: 60_000, withoutLogins: 15_000 };
@@ -191,16 +194,24 @@ export async function watchAlerts(
     (routes) => new Heartbeat(routes, connector, servers.size > 1, mayHaveAcls),
   );
   const newChecks = new NewChecks();
-  let last = { heartbeat: '', at: Number.NEGATIVE_INFINITY, holdsMs: 0 };
+  const schedule = new Schedule(topology.hosts.length * REST_PER_HOST_MS);
+  const listens = topology.registerContainers !== undefined && topology.hosts.length <= MAX_LISTENED_HOSTS;
+  const links = (listens ? access.routes : []).flatMap(({ node, via }) =>
+    node !== null && isInDocker(via) ? new HostLink(via, { connector }) : [],
+  );
+  const over = new AbortController();
+  let listening: Promise<unknown> | undefined;
+  let lastHeartbeat = '';
   try {
-    for (; ; await pause(HEARTBEAT_MS, context)) {
+    for (; ; await schedule.wait(alerts.unsettled, context)) {
+      const began = performance.now();
       const mutes = readMutes ? await readMutes() : topology.mute;
       const heartbeat = JSON.stringify([mutes, await Promise.all(heartbeats.map((one) => one.take(signal)))]);
-      const hasCause = heartbeat !== last.heartbeat || alerts.unsettled || newChecks.waiting;
-      if (performance.now() - last.at < (hasCause ? topology.hosts.length * REST_PER_HOST_MS : last.holdsMs))
-        continue;
+      if (!schedule.isDue(heartbeat !== lastHeartbeat || alerts.unsettled || newChecks.waiting)) continue;
       const current = { ...access, topology: { ...topology, mute: mutes ?? [] } };
       const observed = await observe(current, { remembered: names.followed });
+      // This follows the first check, so that a host that refuses the login is asked only once.
+      listening ??= Promise.all(links.map((link) => schedule.alarm.listen(link, over.signal)));
       // Ends the watch after an interruption, when hosts appear unreachable. It also lets the window's input through.
       await letOthersRun(context);
       const remembered = names.next(observed, Date.now());
@@ -208,13 +219,11 @@ export async function watchAlerts(
       const evidence = newChecks.without(remembered.evidence, performance.now(), alerts.reported);
       isUnreachable = failureOf(evidence.address?.agent ?? PENDING)?.code === 'host-unreachable';
       const liveState = await inSteps(liveStateSteps(evidence, null, Date.now()), context);
-      last = {
-        heartbeat,
-        at: performance.now(),
-        holdsMs: fullCheckMs(topology, !hasError(liveState.problems)),
-      };
+      lastHeartbeat = heartbeat;
+      schedule.checked(began, fullCheckMs(topology, !hasError(liveState.problems)));
+      schedule.alarm.knowOf(liveState.problems);
       await letOthersRun(context);
-      const alert = alerts.next(liveState, last.at, gapsOver(evidence, liveState.datacenters), {
+      const alert = alerts.next(liveState, began, gapsOver(evidence, liveState.datacenters), {
         gone: remembered.events.map((event) => goneNote(event, evidence.datacenters.length > 1)),
         answers: (one) => names.answers(one),
       });
@@ -222,6 +231,8 @@ export async function watchAlerts(
       if (alert !== null) onAlert(alert, liveState.problems);
     }
   } finally {
-    for (const heartbeat of heartbeats) heartbeat.close();
+    over.abort();
+    for (const one of [...heartbeats, ...links]) one.close();
+    await listening;
   }
 }

@@ -1,0 +1,102 @@
+/** Wakes the background watch when Docker reports that a container may have failed. Consul's servers know nothing of a worker. */
+import type { Readable } from 'node:stream';
+import { z } from 'zod';
+import { stateOf } from '../../../shared/live/failure.js';
+import type { LiveProblem } from '../../../shared/live/types.js';
+import { mayBeWorker } from '../../capabilities/registrar/crashes.js';
+import type { HostLink } from '../../engine/observe/link.js';
+import { isOverSocket } from '../../host/docker/client.js';
+import { chunksOf, LineSplitter } from '../../host/docker/stream.js';
+import type { HostConnection } from '../../host/types.js';
+import { jsonAs } from '../../lib/json.js';
+import { inTime } from '../../lib/wait.js';
+import { Poller } from './poller.js';
+
+const FILTERS = { type: ['container' as const], event: ['die', 'health_status'] };
+const REOPEN_MS = 30_000;
+const PING_MS = 8000;
+/** An event has all labels of its container. */
+const MAX_LINE = 1024 * 1024;
+/** Jobs that fail all the time must not keep the watch busy. */
+const MOST = { rings: 4, withinMs: 60_000 };
+
+const dockerEvent = z.object({
+  Action: z.string(),
+  Actor: z.object({ ID: z.string(), Attributes: z.record(z.string(), z.string()).optional() }),
+});
+
+function mayBeFailure({ Action, Actor: { Attributes } }: z.output<typeof dockerEvent>): boolean {
+  const hasFailed = Action === 'die' ? Attributes?.exitCode !== '0' : Action === 'health_status: unhealthy';
+  return hasFailed && mayBeWorker(Attributes);
+}
+
+/** Returns Docker's events; undefined if they would take the only session that the host's sshd allows. */
+async function eventsOn(connection: HostConnection, signal: AbortSignal): Promise<Readable | undefined> {
+  const docker = await connection.docker();
+  const stream = (await docker.getEvents({ filters: FILTERS, abortSignal: signal })) as Readable;
+  // `chunksOf` finds an error that comes before it reads.
+  stream.on('error', () => undefined);
+  const leavesSession =
+    isOverSocket(docker) ||
+    (await inTime(
+      PING_MS,
+      docker.ping().catch(() => undefined),
+    ));
+  if (leavesSession) return stream;
+  stream.destroy();
+  return undefined;
+}
+
+export class FailureAlarm {
+  #hasRung = false;
+  #rangAt: readonly number[] = [];
+  /** The IDs of the containers whose next exit would be no news. */
+  #expected: ReadonlySet<string> = new Set();
+
+  /** @param onRing called when the alarm rings */
+  constructor(private readonly onRing: () => void) {}
+
+  get hasRung(): boolean {
+    return this.#hasRung;
+  }
+
+  reset(): void {
+    this.#hasRung = false;
+  }
+
+  /** Ignores the containers that these problems show as looping or muted. */
+  knowOf(problems: readonly LiveProblem[]): void {
+    const containers = problems.flatMap(({ container }) => container ?? []);
+    this.#expected = new Set(
+      containers.flatMap((one) => (one.muted || stateOf(one) === 'looping' ? one.id : [])),
+    );
+  }
+
+  /** Listens to a host until the signal aborts. */
+  listen(link: Pick<HostLink, 'use'>, signal: AbortSignal): Promise<void> {
+    const lacksSessions = new AbortController();
+    const follow = async (): Promise<void> => {
+      const stream = await link.use(signal, (connection) => eventsOn(connection, signal));
+      if (stream === undefined) return lacksSessions.abort();
+      const lines = new LineSplitter(MAX_LINE);
+      for await (const chunk of chunksOf(stream, { signal }))
+        for (const line of lines.take(chunk)) this.#hear(line);
+    };
+    // The full check reports what is wrong with the host.
+    const again = (): number => REOPEN_MS;
+    const poller = new Poller(() => follow().then(again, again), { longestBackoffMs: REOPEN_MS });
+    return poller.run(AbortSignal.any([signal, lacksSessions.signal]));
+  }
+
+  #hear(line: string): void {
+    const event = jsonAs(dockerEvent, line);
+    if (this.#hasRung || event === undefined || !mayBeFailure(event) || this.#expected.has(event.Actor.ID))
+      return;
+    const now = performance.now();
+    const recent = this.#rangAt.filter((at) => now - at < MOST.withinMs);
+    if (recent.length >= MOST.rings) return;
+    this.#rangAt = [...recent, now];
+    this.#hasRung = true;
+    this.onRing();
+  }
+}
