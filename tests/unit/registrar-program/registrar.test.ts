@@ -310,6 +310,13 @@ describe.skipIf(process.platform === 'win32')('the registrar', () => {
       await eventually(exit).toBeUndefined();
     });
 
+    it('lists a container as stopping between its stop signal and its exit', async () => {
+      engine.put(web('a'));
+      await start();
+      emit('kill 15');
+      await eventually(() => status()?.stopping).toEqual([idOf('a')]);
+    });
+
     it('counts nothing during a shutdown as a crash', async () => {
       engine.put(web('a'));
       await start();
@@ -317,7 +324,7 @@ describe.skipIf(process.platform === 'win32')('the registrar', () => {
       expect(exit()).toMatchObject({ requested: true });
       await eventually(ids).toEqual([]);
       emit('die 1');
-      await eventually(exit).toMatchObject({ requested: true, code: 1 });
+      await eventually(exit).toMatchObject({ requested: true, code: 1, shutdown: true });
     });
 
     it.each(['', '\0\0', 'null', '"text"', '{"a":null,"b":{"at":"x"}}'])(

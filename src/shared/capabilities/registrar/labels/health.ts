@@ -31,7 +31,7 @@ export function parseRegistrarStatus(text: string): RegistrarStatus | undefined 
   } catch {
     return undefined;
   }
-  const { startedAt, writtenAt, syncedAt, failure, services, containers, exits } = fieldsOf(json);
+  const { startedAt, writtenAt, syncedAt, failure, services, containers, exits, stopping } = fieldsOf(json);
   if (typeof startedAt !== 'number' || typeof writtenAt !== 'number' || typeof services !== 'number')
     return undefined;
   const code = FAILURE_CODES.find((known) => known === fieldsOf(failure).code);
@@ -42,6 +42,7 @@ export function parseRegistrarStatus(text: string): RegistrarStatus | undefined 
     ...(code === undefined ? {} : { failure: { code, detail: textOf(fieldsOf(failure).detail) } }),
     services,
     ...(exits === undefined ? {} : { exits: exitsIn(exits) }),
+    ...(Array.isArray(stopping) && { stopping: stopping.map(textOf) }),
     containers: Object.fromEntries(
       Object.entries(fieldsOf(containers)).map(([id, list]) => [
         id,
