@@ -193,9 +193,11 @@ export class Registrar {
       const exits = this.#exits.all;
       if (exits !== this.#savedExits) writeState(exitsFile(this.#settings), exits);
       this.#savedExits = exits;
+      const stopping = this.#watcher.containers?.view(Date.now()).stopping.map(({ Id }) => Id) ?? [];
       writeState(this.#settings.statusFile, {
         ...this.#status,
         exits,
+        ...(stopping.length > 0 && { stopping }),
         drained,
         writtenAt: Date.now(),
         ...(failure === undefined ? {} : { failure }),

@@ -179,8 +179,13 @@ function countsForWorker({ cause, exitCode }: Failure, { HostConfig }: Run): boo
   return cause !== 'unknown' && !(cause === 'failed' && STOP_CODES.includes(exitCode));
 }
 
-function cutOff(container: InspectedContainer | undefined, { inspected }: HostFacts): Failure | undefined {
+function cutOff(
+  container: InspectedContainer | undefined,
+  { inspected, status }: HostFacts,
+): Failure | undefined {
   if (container?.State?.Running !== true || sharedNetwork(container) === undefined) return undefined;
+  // Compose restarts or replaces the owner first, and then stops this one.
+  if (status?.stopping?.includes(container.Id)) return undefined;
   // The host's network outlasts the container through which another one has joined it.
   if (networkOwner(container, inspected)?.HostConfig?.NetworkMode === 'host') return undefined;
   const lost = lostNetwork(container, inspected);

@@ -164,7 +164,12 @@ it.each<[string, Step[], string, string[]]>([
     'began',
     ['note worker-failed mail cut-off'],
   ],
-  ['both are restarted in order', [web, together(restart('vpn'), restart('web'))], '-', []],
+  [
+    'both are restarted in order',
+    [web, together(restart('vpn'), (host) => host.signal('web')), restart('web')],
+    '- -',
+    [],
+  ],
 
   // A published port
   ['a proxy crashes', [proxy, crash('proxy')], 'began', ['error container-down proxy down']],

@@ -22,6 +22,7 @@ interface Container extends RunOptions {
   status: 'created' | 'running' | 'exited';
   code: number;
   restarts: number;
+  isStopping?: boolean;
   startedAt: number;
   finishedAt: number;
 }
@@ -94,7 +95,12 @@ export class SimulatedHost {
   }
 
   exit(name: string, code: number): void {
-    this.#emit(name, 'die', { status: 'exited', code, finishedAt: Date.now() }, { exitCode: `${code}` });
+    this.#emit(
+      name,
+      'die',
+      { status: 'exited', code, finishedAt: Date.now(), isStopping: false },
+      { exitCode: `${code}` },
+    );
   }
 
   /** Lets a container run for a while and exit, and Docker start it again. */
@@ -105,7 +111,7 @@ export class SimulatedHost {
   }
 
   signal(name: string): void {
-    this.#emit(name, 'kill', {}, { signal: '15' });
+    this.#emit(name, 'kill', { isStopping: true }, { signal: '15' });
   }
 
   stop(name: string, code = 143): void {
@@ -148,7 +154,8 @@ export class SimulatedHost {
   /** Returns what the survey finds. */
   async read() {
     const all = [...this.#containers.values()].reverse();
-    const status = { startedAt: 0, writtenAt: Date.now(), services: 0, exits: this.#recorded() };
+    const stopping = all.flatMap(({ name, isStopping }) => (isStopping ? idOf(name) : []));
+    const status = { stopping, startedAt: 0, writtenAt: Date.now(), services: 0, exits: this.#recorded() };
     const byId = new Map(all.map((container) => [idOf(container.name), inspected(container)]));
     const getContainer = (id: string) => ({
       inspect: async () => byId.get(id),

@@ -33,6 +33,8 @@ export interface RegistrarStatus {
   readonly containers: Readonly<Record<string, readonly RuntimeReason[]>>;
   /** Absent in the files of earlier registrars. */
   readonly exits?: ContainerExits;
+  /** The IDs of the containers that were asked to stop, and still run; absent if there are none. */
+  readonly stopping?: readonly string[];
   /** Number of instances that left DNS for a shutdown, once all have. The shutdown waits for this key. */
   readonly drained?: number | undefined;
 }
