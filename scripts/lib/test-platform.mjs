@@ -42,6 +42,7 @@ const LINUX = [
   'probes/disks',
   'probes/unit-dependents',
   'probes/upstream',
+  'probes/usage',
   'range/archive',
   'range/entrypoints',
   'store/file-lock',

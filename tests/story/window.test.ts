@@ -193,9 +193,14 @@ describe('the lifecycle of a cluster in the app', () => {
     await count('restore', 'restore-name', snapshot.getByRole('button', { name: 'Restore…' }));
     await dismiss();
     await count('upgrade', 'upgrade-start', overview.button('Upgrade…'), 'upgrade-show');
-    await count('restart an agent', 'confirm-operation', overview.button('Restart Consul on docker02'));
+    await count(
+      'restart an agent',
+      'confirm-operation',
+      overview.button('Consul on docker02'),
+      'restart-node2',
+    );
     await dismiss();
-    await count('read its log', 'log-lines', overview.button('Logs of docker02'));
+    await count('read its log', 'log-lines', overview.button('Consul on docker02'), 'logs-node2');
     const takeBack = async (): Promise<void> => {
       await page.getByTestId('discard-plan').click();
       await app.menu('undo');

@@ -52,7 +52,7 @@ it('opens with the last known state and its age, without connecting', async () =
   expect(await overview.health.textContent()).toBe('Healthy when last seen');
   expect(await main.health.textContent()).toBe('not connected · last seen 3 hours ago');
   expect(await overview.node('node1').textContent()).toContain('Leader');
-  expect(await overview.button('Restart Consul on docker01').count()).toBe(0);
+  expect(await overview.button('Consul on docker01').count()).toBe(0);
   expect(await overview.button('Upgrade…').isDisabled()).toBe(true);
 });
 
@@ -73,6 +73,12 @@ it('fits every page into the navigation rail of a small window, and is accessibl
   }
 });
 
+it('offers to watch the cluster, which is off until then', async () => {
+  const watch = app.page.getByTestId('watch');
+  expect(await watch.textContent()).toBe('Watch');
+  expect(await watch.getAttribute('title')).toContain('Notifications are off');
+});
+
 it('keeps the focus when a dialog closes and when the page changes', async () => {
   const keys = new Keyboard(app);
   const settings = app.page.getByRole('button', { name: 'Settings', exact: true });
@@ -90,6 +96,7 @@ it('finds actions and settings with Ctrl+K, in both languages and by synonyms', 
   for (const [query, title] of [
     ['backup', 'Back up…'],
     ['还原', 'Restore…'],
+    ['notif', 'Watch'],
     ['firewall', 'Firewall'],
   ] as const)
     await expect.poll(async () => (await main.search(query)).first().textContent()).toContain(title);

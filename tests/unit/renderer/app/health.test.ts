@@ -69,7 +69,7 @@ it('counts the services without a healthy instance beside a healthy cluster', ()
     tone: 'good',
     text: 'Healthy · leader node1',
   });
-  const one = { tone: 'warn', text: '1 service down · Consul is healthy' };
+  const one = { tone: 'bad', text: '1 service down · Consul is healthy' };
   expect(after(...failing('cart'))).toMatchObject(one);
   expect(after(...failing('cart', NAMES, '_service_maintenance:cart'))).toMatchObject({ tone: 'good' });
   expect(after(...failing('cart'), ...failing('payments')).text).toBe('2 services down · Consul is healthy');
