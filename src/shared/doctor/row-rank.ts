@@ -2,7 +2,7 @@
 import { isOfApplication } from '../live/problems.js';
 import { isAboutData } from '../live/server-sets.js';
 import { LEADERLESS } from '../live/status.js';
-import type { LiveProblem } from '../live/types.js';
+import type { LiveProblem, LiveProblemCode } from '../live/types.js';
 import type { ProblemRow } from './overview.js';
 
 const hasFaultyContainer = ({ container }: LiveProblem): boolean =>
@@ -24,8 +24,10 @@ export function toneOfRow({ code, severity, problems }: ProblemRow): 'bad' | 'wa
   return severity === 'warning' || problems.some(isInDoubt) ? 'warn' : 'muted';
 }
 
+const SITE_OUTAGES: ReadonlySet<LiveProblemCode> = new Set(['name-down', 'container-down']);
+
 const isOutage = (problem: LiveProblem): boolean =>
-  problem.code === 'name-down' || LEADERLESS.has(problem.code) || isAboutData(problem);
+  SITE_OUTAGES.has(problem.code) || LEADERLESS.has(problem.code) || isAboutData(problem);
 
 function rankOf(row: ProblemRow): number {
   const [tone, isError] = [toneOfRow(row), row.severity === 'error'];

@@ -13,8 +13,11 @@ function namesIn(value: MessageValue): string[] {
 function renamed<T extends Text>(text: T, hosts: Hosts, unmarked: (value: string) => string): T | Message {
   const hostOf = (node: string): string => hosts.get(node) ?? node;
   const inMessage = (message: Marked, isNode: boolean): Message => {
-    const { kind, values } = message;
-    const names = values.map((one) => inValue(one, isNode || kind === 'node' || kind === 'agent'));
+    const { kind, template, values } = message;
+    const isMarked = isNode || kind === 'node' || kind === 'agent';
+    // A name inside a command must stay as it is.
+    const mayBeCode = (one: MessageValue): boolean => typeof one === 'string' && template.includes('`');
+    const names = values.map((one) => (!isMarked && mayBeCode(one) ? one : inValue(one, isMarked)));
     const agents = kind === 'agent' ? namesIn(values) : [];
     if (agents.every((node) => hostOf(node) === node)) return copyOf(message, { values: names });
     return agents.length > 1 ? msg`the agents on ${names}` : msg`the agent on ${names}`;
@@ -38,7 +41,7 @@ export const byHost = <T extends Text>(text: T, hosts: Hosts): T | Message =>
  * @param service the service that the message is about, which may be named like a node
  */
 export function withHosts<T extends Text>(text: T, hosts: Hosts, service?: string): T | Message {
-  const named = new Set(namesIn(text));
+  const named = new Set(namesIn(byHost(text, hosts)));
   return renamed(text, hosts, (value) => {
     const host = hosts.get(value);
     return host === undefined || named.has(host) || value === service ? value : `${host} (${value})`;

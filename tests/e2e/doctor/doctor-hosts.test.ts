@@ -22,9 +22,9 @@ it('starts a stopped agent, and drops a mark when its fault ends', async ({ app,
   await onHost('docker03', 'docker stop consul03');
   const stopped = await doctor.cause('agent-stopped');
   const episode = doctor.part('episode-restart').first();
-  expect(await episode.textContent()).toMatch(/node3 was stopped/);
+  expect(await episode.textContent()).toMatch(/agent on docker03 was stopped/);
   expect(await doctor.part('doctor-operation').count()).toBe(0);
-  expect(await doctor.part('doctor-reach').textContent()).toMatch(/node1.*node2.*node3/);
+  expect(await doctor.part('doctor-reach').textContent()).toMatch(/docker01.*docker02.*docker03/);
   expect(await episode.textContent()).not.toContain('· 1×');
   expect(await findings(page)).toEqual([]);
   await stopped.getByTestId('doctor-repair').click();

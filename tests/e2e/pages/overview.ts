@@ -18,6 +18,12 @@ export class OverviewPage extends Screen {
     return this.page.getByTestId(`overview-${name}`);
   }
 
+  /** Opens the menu of the agent on a node's host, and returns one of its items. */
+  async agentAction(action: 'start' | 'restart' | 'stop' | 'logs', node: string): Promise<Locator> {
+    await this.page.getByTestId(`agent-menu-${node}`).click();
+    return this.page.getByRole('menu').getByTestId(`${action}-${node}`);
+  }
+
   /** A row of the table of services. */
   row(name: string): Locator {
     return this.page.getByTestId(`service-row-${name}`);

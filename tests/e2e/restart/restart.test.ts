@@ -9,6 +9,7 @@ import { more } from '../../integration/support/steps.js';
 import { temporaryFolder } from '../../support/temporary.js';
 import { RunningApp } from '../app.js';
 import { MainPage } from '../pages/main.js';
+import { OverviewPage } from '../pages/overview.js';
 import { PlanPage } from '../pages/plan.js';
 
 const SLOW = { timeout: 120_000 };
@@ -45,11 +46,11 @@ more.it(
     await main.healthy();
 
     await main.show('Overview');
-    await page.getByTestId('restart-node1').click();
+    await (await new OverviewPage(app).agentAction('restart', 'node1')).click();
     expect(await plan.heading.textContent(SLOW)).toBe('Restart agent node1');
     await main.show('Overview');
-    await page.getByTestId('restart-node1').hover();
-    await page.getByRole('button', { name: 'Restart all agents…' }).click();
+    await page.getByTestId('agent-menu-node1').hover();
+    await page.getByRole('button', { name: 'Restart Consul on all hosts…' }).click();
     expect(await plan.issue('restart-dependents').textContent(SLOW)).toContain('database.service');
     expect(await plan.applyButton.isDisabled()).toBe(true);
     await app.answerSaveDialog(join(home, 'shop.raftyard'));

@@ -19,10 +19,12 @@ more.describe('metrics', { timeout: 400_000 }, () => {
     await plan.make();
     await plan.apply();
     await main.show('Metrics');
-    for (const name of ['node3', 'Compare clients']) {
-      await page.getByRole('combobox', { name: 'Nodes in the charts' }).click();
+    for (const name of ['docker03', 'Compare clients']) {
+      await page.getByRole('combobox', { name: 'Hosts in the charts' }).click();
       await page.getByRole('option', { name }).click();
-      await expect.poll(() => page.getByTestId('chart-memoryMiB').textContent(), LONG).toMatch(/node3[1-9]/);
+      await expect
+        .poll(() => page.getByTestId('chart-memoryMiB').textContent(), LONG)
+        .toMatch(/docker03[1-9]/);
       expect(await page.getByTestId('chart-commitMs').count()).toBe(0);
     }
   });

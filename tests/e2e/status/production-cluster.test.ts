@@ -191,7 +191,7 @@ it('notifies about a dead server with no window open, and a click opens the prob
     .filter({ hasText: 'docker01' })
     .first()
     .waitFor(LONG);
-  expect((await desktop.read()).join()).toContain('node1');
+  expect((await desktop.read()).join()).toContain('docker01');
 });
 
 it('quits on request, including after a prompt about unsaved changes', async ({ app }) => {

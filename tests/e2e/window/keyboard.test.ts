@@ -226,8 +226,7 @@ more.describe('a secured cluster', { timeout: 300_000 }, () => {
     const stop = 'docker stop -t 0 $(docker ps -q)';
     await Promise.all(['docker01', 'docker03'].map((host) => rootScript(topology, host, stop)));
     await part('overview-services').getByText('Health may be out of date').waitFor(LONG);
-    for (const node of ['node1', 'node3'])
-      await overview.node(node).getByTestId(`start-${node}`).waitFor(LONG);
+    for (const node of ['node1', 'node3']) await overview.node(node).getByText('Stopped').waitFor(LONG);
     await keys.activate(overview.button('Start Consul on docker01 and docker03'), 'Shift+Tab');
     await overview.button('Start Consul on docker01 and docker03').waitFor({ state: 'detached', ...LONG });
     await main.healthy();

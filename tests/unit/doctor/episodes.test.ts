@@ -8,6 +8,7 @@ import { describe, expect, it } from 'vitest';
 import { styleIn } from '../../../src/main/cli/print/style.js';
 import { historyLines } from '../../../src/main/features/doctor/cli/history-lines.js';
 import { periodOf } from '../../../src/main/features/doctor/cli/since.js';
+import { diagnosisByHost } from '../../../src/shared/doctor/by-host.js';
 import type { CatalogDatacenter } from '../../../src/shared/doctor/catalog/evidence.js';
 import type {
   AgentHistory,
@@ -382,6 +383,29 @@ describe('a quiet cluster', () => {
     expect(messagesOf(evaluate(withLog(lines)))).toEqual([
       'the service web on node1 was deregistered, and registered again after 3 s',
       'the service web on node1 was deregistered for 3 s during a redeploy',
+    ]);
+  });
+
+  it('keeps the times of each absence when it merges them, and names their host for the window', () => {
+    const lines = [12, 5].flatMap((seconds) => [
+      line('[INFO]  agent: Deregistered service: service=web', at - seconds * 1000),
+      line('[INFO]  agent: Synced service: service=web', at - (seconds - 3) * 1000),
+    ]);
+    const before = (seconds: number): string => new Date(at - seconds * 1000).toISOString();
+    const result = diagnosisByHost(evaluate(withLog(lines)), new Map([['node1', 'docker01']]));
+    expect(result.history?.episodes).toMatchObject([
+      {
+        node: 'docker01',
+        first: before(12),
+        last: before(2),
+        occurrences: [
+          { first: before(12), last: before(9) },
+          { first: before(5), last: before(2) },
+        ],
+      },
+    ]);
+    expect(messagesOf(result)).toEqual([
+      expect.stringMatching(/^the service web on docker01 was deregistered/),
     ]);
   });
 

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { byHost, eventByHost } from '../../../src/renderer/lib/by-host.js';
 import { toJson } from '../../../src/shared/json.js';
+import { withHosts } from '../../../src/shared/text/by-host.js';
 import { asAgent, asNode, english, msg, namesOr, suggest } from '../../../src/shared/text/index.js';
 
 const hosts = new Map([
@@ -40,4 +41,15 @@ it('keeps the service and the datacenters of an event', () => {
   const event = { at: '', datacenter: 'db', service: 'db', node: 'db', to: 'db' };
   expect(eventByHost({ ...event, kind: 'wan-cut' }, hosts)).toMatchObject({ ...event, node: 'docker03' });
   expect(eventByHost({ ...event, kind: 'leader-elected' }, hosts).to).toBe('docker03');
+});
+
+it.each([
+  [msg`${'node1'} has the ID of ${asNode('node2')}`, 'docker01 (node1) has the ID of docker02'],
+  [msg`${'node1'} does not run on ${'docker01'}`, 'node1 does not run on docker01'],
+  [msg`container ${'node1'} on ${asNode('node1')}`, 'container node1 on docker01'],
+  [msg`the service ${'db'} is down`, 'the service db is down'],
+  [msg`run \`consul force-leave ${'node1'}\``, 'run `consul force-leave node1`'],
+  [msg`start it${suggest('app-rotate', 'node1')}`, 'start it (raftyard app rotate FILE node1)'],
+])('adds the host to a name that is not marked in: %s', (message, expected) => {
+  expect(english(withHosts(message, hosts, 'db'))).toBe(expected);
 });
