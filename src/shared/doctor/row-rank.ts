@@ -14,7 +14,9 @@ function isFailureOfApplication(problem: LiveProblem): boolean {
 }
 
 const isInDoubt = (problem: LiveProblem): boolean =>
-  hasFaultyContainer(problem) || problem.code === 'container-unregistered';
+  hasFaultyContainer(problem) ||
+  problem.code === 'container-unregistered' ||
+  problem.code === 'docker-unavailable';
 
 /** What has failed is red, and what may fail is amber, even where `status` only notes it because Consul is healthy. */
 export function toneOfRow({ code, severity, problems }: ProblemRow): 'bad' | 'warn' | 'muted' {
@@ -24,7 +26,7 @@ export function toneOfRow({ code, severity, problems }: ProblemRow): 'bad' | 'wa
   return severity === 'warning' || problems.some(isInDoubt) ? 'warn' : 'muted';
 }
 
-const SITE_OUTAGES: ReadonlySet<LiveProblemCode> = new Set(['name-down', 'container-down']);
+const SITE_OUTAGES: ReadonlySet<LiveProblemCode> = new Set(['name-down', 'container-down', 'site-down']);
 
 const isOutage = (problem: LiveProblem): boolean =>
   SITE_OUTAGES.has(problem.code) || LEADERLESS.has(problem.code) || isAboutData(problem);

@@ -27,11 +27,12 @@ export const figuresIn = oncePer((hosts: Survey['hosts']): readonly HostFigures[
   }),
 );
 
-/** `unreachable`: neither this computer nor the other members reach it. `no-ssh`: nothing shows that more than the login fails. */
-export type HostState = 'up' | 'unreachable' | 'no-ssh' | 'no-docker' | 'muted' | 'unknown';
+/** `unreachable`: neither this computer nor the other members reach it. `no-ssh`: nothing shows that more than the login fails. `silent-docker`: Docker does not answer, but the agent in it does. */
+export type HostState = 'up' | 'unreachable' | 'no-ssh' | 'no-docker' | 'silent-docker' | 'muted' | 'unknown';
 
 const hostProblemsIn = oncePer(
-  (problems: LiveState['problems']) => new Set(problems.map(({ host, code }) => `${host} ${code}`)),
+  (problems: LiveState['problems']) =>
+    new Map(problems.map(({ host, code, severity }) => [`${host} ${code}`, severity])),
 );
 
 /** The member list of a datacenter without an answering server is outdated, and proves nothing. */
@@ -48,12 +49,14 @@ export function hostStateOf(
   { problems, datacenters }: LiveState,
   { host, node }: { readonly host: string; readonly node: string },
 ): HostState {
-  const has = (code: LiveProblemCode): boolean => hostProblemsIn(problems).has(`${host} ${code}`);
+  const severityOf = (code: LiveProblemCode) => hostProblemsIn(problems).get(`${host} ${code}`);
+  const has = (code: LiveProblemCode): boolean => severityOf(code) !== undefined;
   const { status = 'none', container = null } = membersIn(datacenters).get(node) ?? {};
   const isMissed =
     status === 'failed' || status === 'left' || status === 'leaving' || status === 'unreachable';
   if (has('host-unreachable')) return isMissed ? 'unreachable' : 'no-ssh';
-  if (has('docker-unavailable')) return 'no-docker';
+  if (has('docker-unavailable'))
+    return severityOf('docker-unavailable') === 'error' ? 'no-docker' : 'silent-docker';
   if (container !== null || status === 'alive') return 'up';
   return has('node-muted') ? 'muted' : 'unknown';
 }
@@ -64,6 +67,7 @@ export const HOST_WORDS = {
   unreachable: { tone: 'bad', text: msg`Unreachable` },
   'no-ssh': { tone: 'warn', text: msg`No SSH` },
   'no-docker': { tone: 'bad', text: msg`Docker is down` },
+  'silent-docker': { tone: 'warn', text: msg`Docker is silent` },
   muted: { tone: 'muted', text: msg`Muted` },
   unknown: { tone: 'muted', text: msg`Unknown` },
 } as const satisfies Record<HostState, unknown>;

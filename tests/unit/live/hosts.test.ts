@@ -28,19 +28,23 @@ import {
   withSurvey,
 } from './fixture.js';
 
-/** This computer cannot log in to the host of node4, which has this status among the members. */
-function withoutLogin(status: LiveStatus): LiveState {
+/** Docker does not answer on the host of node4, which has this status among the members. */
+function withoutDocker(status: LiveStatus) {
   const members = [...NAMES.map((name) => member(name)), member('node4', status)];
   const seen = onAllServers(healthy(), (view) => withMemberList(view, members, 1500));
-  return liveStateOf(withHost(withContainers(seen, { node4: null }), 'node4', { login: failed('no route') }));
+  return withContainers(seen, { node4: null });
 }
+
+const withoutLogin = (status: LiveStatus): LiveState =>
+  liveStateOf(withHost(withoutDocker(status), 'node4', { login: failed('no route') }));
 
 const NODE4 = { host: 'host-node4', node: 'node4' };
 
 it.each([
   ['up', liveStateOf(healthy())],
   ['up', liveStateOf(withContainers(healthy(), { node4: 'exited' }))],
-  ['no-docker', liveStateOf(withContainers(healthy(), { node4: null }))],
+  ['silent-docker', liveStateOf(withContainers(healthy(), { node4: null }))],
+  ['no-docker', liveStateOf(withoutDocker('failed'))],
   ['no-ssh', withoutLogin('alive')],
   ['unreachable', withoutLogin('failed')],
   ['unreachable', withoutLogin('left')],

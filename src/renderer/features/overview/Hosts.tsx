@@ -40,6 +40,8 @@ export function Hosts({ state, current, hasTable }: HostsProps) {
   const canRestart = useCan('restart') && current;
   if (total === 0) return null;
   const isComplete = total === state.nodes.length;
+  // Without the table, finding what runs where must not cost an idle window much.
+  const isSmall = liveState?.datacenters.flatMap(({ nodes }) => nodes).length === state.nodes.length;
   const titles = liveState === null ? [msg`Address`] : [msg`Status`, ...FIGURES];
   return (
     <Card
@@ -73,9 +75,7 @@ export function Hosts({ state, current, hasTable }: HostsProps) {
           ))}
         </tbody>
       </table>
-      {liveState !== null && (hasTable || isComplete) && (
-        <SoleHosts liveState={liveState} hasTable={hasTable} />
-      )}
+      {liveState !== null && (hasTable || isSmall) && <SoleHosts liveState={liveState} hasTable={hasTable} />}
       {!isComplete && (
         <div className={styles.more}>
           <Action
@@ -149,12 +149,16 @@ function Figures({ freeDiskKib: free, freeMemoryKib, load, processors, uptimeS, 
     </td>
   );
   const size = (kib: number): string => roughSize(kib * 1024);
-  const cpus = processors && say(plural(processors, msg`1 CPU`, msg`${processors} CPUs`));
+  const loadText = (known: number): string => {
+    const figure = numberText(known, language);
+    if (processors === undefined) return figure;
+    return say(plural(processors, msg`${figure} on 1 CPU`, msg`${figure} on ${processors} CPUs`));
+  };
   return (
     <>
       {cell(free, size, isDiskFull({ free }) ? 'bad' : isDiskLow({ free }) ? 'warn' : undefined)}
       {cell(freeMemoryKib, size)}
-      {cell(load, (known) => [numberText(known, language), cpus].filter(Boolean).join(' / '))}
+      {cell(load, loadText)}
       {cell(uptimeS, (seconds) => roughDuration(seconds * 1000, language))}
       {cell(
         needsReboot,

@@ -10,6 +10,7 @@ import { useLive } from '../../stores/live.js';
 import { useUi } from '../../stores/ui.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { Labels } from '../../ui/container/ContainerLabels.js';
+import styles from '../../ui/container/container.module.css';
 import { FormDialog } from '../../ui/dialogs.js';
 import { ServiceDialog } from './ServiceDialog.js';
 
@@ -32,7 +33,7 @@ export function AddService({ topology, onClose }: { readonly topology: Topology;
   };
   return (
     <FormDialog title={msg`Add a service`} onClose={onClose}>
-      <div>
+      <div className={styles.labels}>
         <p>{say(msg`Start a container with these labels and a published port, and it registers itself.`)}</p>
         <TextInput
           data-autofocus
