@@ -10,7 +10,7 @@ import { useVisit } from '../stores/visit.js';
 const MINUTE_MS = 60_000;
 
 const HEALTH: Readonly<Record<Outline['health'], Message>> = {
-  healthy: msg`Healthy when last seen`,
+  healthy: msg`Consul was healthy when last seen`,
   degraded: msg`Degraded when last seen`,
   'no-leader': msg`No leader when last seen`,
   'no-response': msg`No server responded when last seen`,

@@ -15,6 +15,7 @@ const OUT_OF_SIGHT: ReadonlySet<FindingCode> = new Set([
   'token-needed',
   'access-limited',
   'unreadable',
+  'expected-unknown',
   'address-unreachable',
 ]);
 

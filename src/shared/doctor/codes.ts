@@ -18,6 +18,7 @@ const SIGHT_CODES = {
     'Permission denied',
   ),
   unreadable: entry(msg`A part of the cluster cannot be read`, msg`Try again.`),
+  'expected-unknown': entry(msg`An expected address or service cannot be checked`, msg`Try again.`),
 } as const;
 
 export const FAULT_CODES = {

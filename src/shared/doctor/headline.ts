@@ -2,12 +2,14 @@
 
 import {
   type ApplicationHealth,
+  CONSUL_IS_HEALTHY,
   downParts,
   failedParts,
   failureParts,
   NOT_READ,
   servicesDownIn,
 } from '../live/application-health.js';
+import { areAllServing, expectedParts, isUnmet } from '../live/expected/text.js';
 import { isUnread } from '../live/outline.js';
 import { clusterPresence, hasMembers, type LastObservation } from '../live/presence.js';
 import { isHealthUnknown } from '../live/status.js';
@@ -88,15 +90,37 @@ function errorHeadline({ code, problems: [first] }: ProblemRow, { machineOf }: H
   }
 }
 
+type Watched = LastObservation & { readonly watching: boolean };
+
+/** Returns the cluster's health. It leads with what the document expects, which also decides its tone. */
+export function headlineOf(live: Watched, context: HeadlineContext): Health {
+  const health = clusterHeadline(live, context);
+  const expected = live.liveState?.expected ?? [];
+  // Nothing is current before the cluster has answered, except a site's response.
+  const current = health.asOf === undefined ? expected.filter((one) => 'address' in one) : expected;
+  if (current.length === 0 || !live.watching) return health;
+  const lead = expectedParts(current).map(context.say).join(' · ');
+  if (areAllServing(current))
+    return health.tone === 'good'
+      ? { ...health, text: lead }
+      : { ...health, text: `${lead} · ${health.text}`, short: health.short ?? health.text };
+  const isDown = current.some(({ state }) => state === 'down');
+  const mildTone = health.tone === 'good' ? 'muted' : health.tone;
+  const rest = health.tone === 'good' ? context.say(CONSUL_IS_HEALTHY) : health.text;
+  return {
+    ...health,
+    tone: isDown || health.tone === 'bad' ? 'bad' : current.some(isUnmet) ? 'warn' : mildTone,
+    text: `${lead} · ${rest}`,
+    short: health.tone === 'bad' ? (health.short ?? health.text) : lead,
+  };
+}
+
 /**
  * Returns the cluster's most severe state; it is healthy only if *Problems* has no error. Pending changes do not count. Services that
  * are down are counted before it, and failed containers beside it. It is never just healthy before the hosts' containers are read.
  */
-export function headlineOf(
-  live: LastObservation & { readonly watching: boolean },
-  context: HeadlineContext,
-): Health {
-  const { diagnosis, crashCount, listsNodes, say, time, machineOf } = context;
+function clusterHeadline(live: Watched, context: HeadlineContext): Health {
+  const { diagnosis, crashCount, listsNodes, say, time } = context;
   const { liveState, watching } = live;
   // An absent cluster is a current result, not stale data.
   if (clusterPresence(live) === 'absent') return { tone: 'muted', text: say(msg`not running`) };
@@ -136,6 +160,7 @@ export function headlineOf(
     failedContainers: crashCount,
     failingInstances: liveState.failingInstances ?? 0,
     isPartlyUnread: unread.length > 0,
+    ...(liveState.expected && { expected: liveState.expected }),
   };
   const [down, crashed] = [downParts(applications), failedParts(applications)];
   const joined = (...parts: readonly Message[]): string => parts.map((part) => say(part)).join(' · ');
@@ -150,7 +175,7 @@ export function headlineOf(
     text: joined(msg`Health unknown`, ...crashed),
     asOf,
   };
-  if (isHealthUnknown(liveState)) return unknown;
+  if (isHealthUnknown({ problems: liveState.problems.filter((one) => !one.expected) })) return unknown;
   const alive = nodes.filter((node) => node.status === 'alive' && node.container !== 'exited').length;
   const muted = new Set(liveState.problems.flatMap(({ code, node }) => (code === 'node-muted' ? node : [])));
   const leaders = datacenters.map((dc) => dc.leader);
@@ -166,12 +191,14 @@ export function headlineOf(
   const cut = liveState.wan.find(({ state }) => state === 'cut');
   if (cut !== undefined && problems.some(({ code }) => code === 'wan-cut'))
     return withFailures(msg`Disconnected · ${cut.a} and ${cut.b}`);
-  const error = problems.find(({ severity, code }) => severity === 'error' && !UNREAD.has(code));
+  const error = problems.find(
+    ({ severity, code, problems: [first] }) => severity === 'error' && !UNREAD.has(code) && !first?.expected,
+  );
   if (error !== undefined) return withFailures(errorHeadline(error, context));
   if (liveState.problems.some(({ code }) => UNREAD.has(code))) return unknown;
   const besideConsul = (main: Message, ...others: readonly Message[]): Health => ({
     tone: 'warn',
-    text: joined(main, ...others, msg`Consul is healthy`),
+    text: joined(main, ...others, CONSUL_IS_HEALTHY),
     short: say(main),
     asOf,
   });
@@ -182,11 +209,9 @@ export function headlineOf(
   );
   if (hosts.length > 0) {
     const names = namesOr(hosts, msg`${hosts.length} hosts`);
-    return { tone: 'warn', text: say(msg`Healthy · cannot reach ${names} over SSH`), asOf };
+    return { tone: 'warn', text: say(msg`Consul is healthy · cannot reach ${names} over SSH`), asOf };
   }
   if (unread.some(({ isPending }) => isPending)) return { tone: 'muted', text: say(msg`connecting…`) };
   if (applications.isPartlyUnread) return besideConsul(NOT_READ);
-  const only = leaders.length === 1 ? leaders[0] : undefined;
-  const text = only == null ? say(msg`Healthy`) : say(msg`Healthy · leader ${machineOf(only)}`);
-  return { tone: 'good', text, asOf };
+  return { tone: 'good', text: say(CONSUL_IS_HEALTHY), asOf };
 }

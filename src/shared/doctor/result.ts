@@ -1,4 +1,5 @@
 /** The result of `doctor` for a cluster. */
+import type { ExpectedState } from '../live/expected/types.js';
 import type { LiveProblem } from '../live/types.js';
 import type { HistorySummary } from './history/index.js';
 import type { LoadSummary } from './load/index.js';
@@ -11,6 +12,8 @@ export interface DoctorResult {
   readonly asOf: string;
   /** `unknown`: no fault was seen, but the leader, voters, members or service health could not be read. */
   readonly health: 'healthy' | 'faulty' | 'unknown';
+  /** The entries of the document's `expect`; absent if it has none. */
+  readonly expected?: readonly ExpectedState[];
   /** Present if the cluster was examined by its address, where many faults are not visible. */
   readonly apiOnly?: true;
   /** Faults first, the most fundamental leading; then risks. */

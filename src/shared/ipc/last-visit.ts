@@ -6,6 +6,12 @@ const name = z.string().max(1024);
 const count = z.int().min(0);
 const list = <T extends z.ZodType>(item: T) => z.array(item).max(100).readonly();
 
+const STATES = ['up', 'down', 'unknown', 'pending'] as const;
+const expectedState = z.union([
+  z.object({ address: z.string().max(8192), state: z.enum(STATES) }),
+  z.object({ service: name, state: z.enum([...STATES, 'degraded', 'excused']), healthy: count }),
+]);
+
 const outlineSchema: z.ZodType<Outline> = z.object({
   at: z.iso.datetime(),
   health: z.enum(['healthy', 'degraded', 'no-leader', 'no-response', 'unknown']),
@@ -15,6 +21,7 @@ const outlineSchema: z.ZodType<Outline> = z.object({
       failedContainers: count,
       failingInstances: count,
       isPartlyUnread: z.boolean(),
+      expected: z.array(expectedState).max(1000).readonly().exactOptional(),
     })
     .exactOptional(),
   datacenters: count,

@@ -1,7 +1,14 @@
 /** Summary of a cluster for the cluster list. Pure. */
 
 import { type Message, msg, type Text } from '../text/index.js';
-import { type ApplicationHealth, applicationHealthOf, qualifiedHealth } from './application-health.js';
+import {
+  type ApplicationHealth,
+  afterExpected,
+  applicationHealthOf,
+  healthyTitle,
+  qualifiedHealth,
+} from './application-health.js';
+import { isUnmet } from './expected/text.js';
 import { foldedByName } from './names/fold.js';
 import { sparesConsul } from './problems.js';
 import { isHealthUnknown, statusOf } from './status.js';
@@ -86,11 +93,12 @@ export function stateOf({ watch, summary, error }: KnownCluster): {
 } {
   if (error !== null) return { tone: watch === 'off' ? 'warn' : 'bad', text: msg`cannot be watched` };
   if (summary === null) return { tone: 'muted', text: UNSEEN[watch] };
-  if (summary.unknown === true) return { tone: 'warn', text: msg`health unknown` };
-  if (!summary.healthy) return { tone: 'bad', text: msg`unhealthy` };
+  const { expected } = summary.applications;
+  if (summary.unknown === true) return { tone: 'warn', text: afterExpected(expected, msg`health unknown`) };
+  if (!summary.healthy) return { tone: 'bad', text: afterExpected(expected, msg`unhealthy`) };
   const qualified = qualifiedHealth(summary.applications);
-  if (qualified !== undefined) return { tone: 'warn', text: qualified };
+  if (qualified !== undefined) return { tone: expected?.some(isUnmet) ? 'bad' : 'warn', text: qualified };
   return summary.findings.length > 0
-    ? { tone: 'warn', text: msg`healthy, with warnings` }
-    : { tone: 'good', text: msg`healthy` };
+    ? { tone: 'warn', text: msg`${healthyTitle(expected)}, with warnings` }
+    : { tone: 'good', text: healthyTitle(expected) };
 }

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import type { Offers } from '../availability.js';
 import type { Mute } from '../values/mutes.js';
 import { ALL_PERMISSIONS } from './access.js';
+import { expectedContainer, expectedService, siteVisit } from './expected/evidence.js';
 import { flag, list, name, names, reading, schemaOf, time } from './fields.js';
 import type { AbsentInstance } from './names/types.js';
 import {
@@ -97,6 +98,8 @@ const container = z.object({
   noVolume: flag.exactOptional(),
   /** A stopped server would read a `raft/peers.json` at its next start. */
   hasPeerList: flag.exactOptional(),
+  /** The host's other containers that have an expected name. */
+  expected: list(expectedContainer, 100_000).exactOptional(),
 });
 
 const host = z.object({ name, login: reading(z.literal(true)), container: reading(container) });
@@ -122,6 +125,10 @@ export const evidence = z.object({
   lacksResolver: flag.exactOptional(),
   /** The document registers containers, so the survey reads those of each node. */
   hasRegistrars: flag.exactOptional(),
+  /** The services of the document's `expect`. */
+  expects: list(expectedService, 1000).exactOptional(),
+  /** Its addresses, if the command requests them. */
+  sites: list(siteVisit, 100).exactOptional(),
   /** Only for a cluster that is connected by address. */
   address: address.exactOptional(),
   datacenters: list(datacenter, 100),

@@ -28,11 +28,13 @@ export class NewChecks {
   /**
    * Returns the evidence without the checks that have appeared since an earlier one, and have not run yet.
    * @param now milliseconds on a monotonic clock
-   * @param reported a service among these problems that is down keeps its checks, so that a new instance does not seem to end its outage
+   * @param reported a service among these problems that is down, or has too few instances, keeps its checks, so that a new instance does not seem to end its outage
    */
   without(evidence: Evidence, now: number, reported: readonly LiveProblem[] = []): Evidence {
     this.#waiting = false;
-    const down = new Set(reported.filter(({ code }) => code === 'name-down').map(serviceKey));
+    const down = new Set(
+      reported.filter(({ code }) => code === 'name-down' || code === 'too-few-instances').map(serviceKey),
+    );
     const datacenters = evidence.datacenters.map((seen) => {
       const [checks, before] = [visibleIn(seen.checks), this.#until.get(seen.name)];
       if (checks === undefined) return seen;

@@ -34,6 +34,10 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'service-missing': 'error',
   'check-output-cut': 'error',
   'name-down': 'error',
+  'too-few-instances': 'error',
+  'site-down': 'error',
+  'site-certificate-ends': 'warning',
+  'expected-unknown': 'error',
   'service-unavailable': 'error',
   // Its critical checks are errors of their own.
   'name-degraded': 'note',
@@ -103,6 +107,7 @@ export const isAboutList = ({ code, hint }: LiveProblem): boolean =>
 export const VERDICT_CODES: ReadonlySet<LiveProblemCode> = new Set([
   'name-down',
   'name-degraded',
+  'too-few-instances',
   'service-unavailable',
 ]);
 
@@ -121,8 +126,11 @@ const APPLICATION_CODES: ReadonlySet<LiveProblemCode> = new Set([
 export const isOfApplication = ({ code }: Pick<LiveProblem, 'code'>): boolean => APPLICATION_CODES.has(code);
 
 /** Returns whether a problem leaves Consul itself healthy. */
-export const sparesConsul = (one: Pick<LiveProblem, 'code'>): boolean =>
-  isOfApplication(one) || one.code === 'mute-outdated' || one.code === 'check-output-cut';
+export const sparesConsul = (one: Pick<LiveProblem, 'code' | 'expected'>): boolean =>
+  isOfApplication(one) ||
+  one.expected === true ||
+  one.code === 'mute-outdated' ||
+  one.code === 'check-output-cut';
 
 export type Companion = 'resolver' | 'registrar';
 

@@ -117,6 +117,8 @@ export function muting(problems: readonly LiveProblem[]): Remedy[] {
 
 function ofVerdict(problem: LiveProblem): Remedy[] {
   const { datacenter, service = '', reaped } = problem;
+  // The catalog may have nothing to show of an expected service.
+  if (problem.expected) return [{ kind: 'containers' }, place(problem)];
   return [reaped ? { kind: 'dismiss', datacenter, service } : place(problem), ...muting([problem])];
 }
 
@@ -185,6 +187,10 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'name-down': ofVerdict,
   'name-degraded': ofVerdict,
   'service-unavailable': ofVerdict,
+  'too-few-instances': ofVerdict,
+  'site-down': () => [{ kind: 'containers' }],
+  'site-certificate-ends': { manual: msg`Raftyard does not renew the certificates of your sites.` },
+  'expected-unknown': { manual: msg`Raftyard checks only what this computer can read.` },
   'name-waiting': (problem) => [place(problem)],
   'name-gone': (problem) => [place(problem)],
   'node-muted': (problem) => [place(problem)],

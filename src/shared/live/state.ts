@@ -4,6 +4,7 @@ import { failingInstancesIn, unreadContainersIn } from './container-readings.js'
 import { wanRtt } from './coordinates.js';
 import { datacenterSteps, serviceSteps } from './datacenter.js';
 import { type Evidence, lastKnown } from './evidence.js';
+import { expectedStates } from './expected/states.js';
 import { reuse } from './merge.js';
 import { knownVerdicts } from './names/index.js';
 import { linkBetween } from './rules/federation.js';
@@ -84,6 +85,7 @@ export function* liveStateSteps(
     servers.flatMap(({ self }) => lastKnown(self)?.domain ?? []),
   );
   const verdicts = [...knownVerdicts(evidence).values()];
+  const expected = expectedStates(evidence);
   const unreadContainers = unreadContainersIn(evidence);
   const failingInstances = failingInstancesIn(evidence, verdicts);
   const liveState: LiveState = {
@@ -101,6 +103,7 @@ export function* liveStateSteps(
     wan: wanLinks(evidence),
     services,
     ...(verdicts.length > 0 && { verdicts }),
+    ...(expected.length > 0 && { expected }),
     problems,
     ...(unreadContainers.length > 0 && { unreadContainers }),
     ...(failingInstances > 0 && { failingInstances }),

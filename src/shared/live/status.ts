@@ -3,6 +3,7 @@
 import { visibleIn } from '../reading.js';
 import type { Message } from '../text/index.js';
 import { type DatacenterEvidence, PENDING } from './evidence.js';
+import type { ExpectedState } from './expected/types.js';
 import { maintenanceOf } from './maintenance.js';
 import type {
   LiveConnection,
@@ -63,6 +64,8 @@ export interface ClusterStatus {
   readonly healthy: boolean;
   /** Present if it is not healthy only because a part of it cannot be read. */
   readonly unknown?: true;
+  /** The entries of the document's `expect`; absent if it has none. */
+  readonly expected?: readonly ExpectedState[];
   readonly datacenters: readonly DatacenterStatus[];
   /** Why it is unhealthy. */
   readonly problems: readonly LiveProblem[];
@@ -79,6 +82,7 @@ export interface ClusterStatus {
 
 const OUT_OF_SIGHT: ReadonlySet<LiveProblemCode> = new Set([
   'access-limited',
+  'expected-unknown',
   'other-cluster',
   'stale',
   'token-needed',
@@ -88,7 +92,7 @@ const OUT_OF_SIGHT: ReadonlySet<LiveProblemCode> = new Set([
 const SILENCE: ReadonlySet<LiveProblemCode> = new Set(['host-unreachable', 'node-unreachable']);
 
 /** Returns whether a problem is that a part of the cluster cannot be read. */
-export const isUnread = ({ code }: LiveProblem): boolean => OUT_OF_SIGHT.has(code);
+export const isUnread = ({ code, expected }: LiveProblem): boolean => OUT_OF_SIGHT.has(code) && !expected;
 
 /** Returns whether a problem is only about what this computer can read. */
 export const showsNoFailure = ({ code }: LiveProblem): boolean => OUT_OF_SIGHT.has(code) || SILENCE.has(code);
@@ -189,6 +193,7 @@ export function statusOf(
     cluster,
     healthy: problems.length === 0,
     ...(isHealthUnknown(liveState) ? { unknown: true } : {}),
+    ...(liveState.expected && { expected: liveState.expected }),
     datacenters,
     problems,
     warnings: found('warning'),

@@ -57,6 +57,8 @@ const problem = schemaOf<LiveProblem>()(
     privatePorts: names.exactOptional(),
     tags: names.exactOptional(),
     nodes: names.exactOptional(),
+    expected: z.literal(true).exactOptional(),
+    address: name.exactOptional(),
     reaped: z.literal(true).exactOptional(),
     maintenance: list(z.object({ node: name, id: name.exactOptional() }), 10_000).exactOptional(),
     container: z

@@ -3,6 +3,7 @@
 import type { Message, Text } from '../text/message.js';
 import type { Quorum } from '../values/index.js';
 import type { Mute } from '../values/mutes.js';
+import type { ExpectedState } from './expected/types.js';
 import type { NameVerdict } from './names/types.js';
 import type { ServiceEndpoint } from './ports.js';
 export type LiveStatus = 'alive' | 'failed' | 'left' | 'leaving' | 'unreachable' | 'missing' | 'none';
@@ -174,6 +175,10 @@ export type LiveProblemCode =
   | 'check-output-cut'
   | 'name-down'
   | 'name-degraded'
+  | 'too-few-instances'
+  | 'site-down'
+  | 'site-certificate-ends'
+  | 'expected-unknown'
   | 'name-waiting'
   | 'name-gone'
   | 'node-muted'
@@ -299,6 +304,10 @@ export interface LiveProblem {
   readonly mutes?: readonly Mute[];
   /** For `mute-outdated` and `mute-unused`: the entries to remove from the document's `mute`. */
   readonly prune?: readonly Mute[];
+  /** It is about an entry of the document's `expect`. */
+  readonly expected?: true;
+  /** For an expected address: that address, without its query. */
+  readonly address?: string;
   /** For `name-down`: its instances have left the catalog, so only this watcher knows of it. */
   readonly reaped?: true;
   /** For `service-crashed`, `container-crashed` and `worker-failed`. */
@@ -357,6 +366,8 @@ export interface LiveState {
   readonly services: readonly LiveService[];
   /** Of the services that have an instance that does not pass; absent if there are none. */
   readonly verdicts?: readonly NameVerdict[];
+  /** The entries of the document's `expect`; absent if it has none. */
+  readonly expected?: readonly ExpectedState[];
   readonly problems: readonly LiveProblem[];
   /** The nodes whose hosts have a registrar, and whose containers are not known now; absent if there are none. */
   readonly unreadContainers?: readonly { readonly node: string; readonly isPending: boolean }[];

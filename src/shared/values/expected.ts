@@ -34,3 +34,9 @@ export const isExpected = (
     (entry) =>
       matches(entry.service, name) && (datacenter === undefined || matches(entry.datacenter, datacenter)),
   );
+
+/** Returns a valid address as it is reported: without its query, which may contain a secret. */
+export function shownAddress(address: string): string {
+  const { origin, pathname } = new URL(address);
+  return pathname === '/' ? origin : `${origin}${pathname}`;
+}

@@ -4,6 +4,7 @@ import type { LogCause } from '../../../shared/consul/index.js';
 import { CLUSTER_LABEL, NODE_LABEL } from '../../../shared/desired/labels.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { ObservedContainer } from '../../../shared/live/evidence.js';
+import type { ExpectedContainer } from '../../../shared/live/expected/evidence.js';
 import type { ContainerState } from '../../../shared/live/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Host, Node, Topology } from '../../../shared/topology/types.js';
@@ -13,6 +14,7 @@ import type { HostConnection } from '../../host/types.js';
 import { inTime } from '../../lib/wait.js';
 import { eachContainer } from '../../probes/container/each-container.js';
 import { whyExited } from '../agents/last-log-lines.js';
+import { expectedAmong } from './expected-containers.js';
 import type { Observer } from './observer.js';
 
 const TIMEOUT_MS = 10_000;
@@ -141,12 +143,22 @@ export function containerReader(
   };
 }
 
-/** Returns, for each node in Docker, a function that records the state of its container. */
+/** Returns, for each node in Docker, a function that records the state of its container, and of the expected ones beside it. */
 export const containerReaders = (observer: Observer, list = containersOn) =>
   new Map(
     observer.access.routes.flatMap(({ node, via }) => {
       if (node === null || !isInDocker(via)) return [];
-      const read = containerReader(observer.access.topology, node, list);
+      const { topology } = observer.access;
+      let expected: ExpectedContainer[] = [];
+      const readAgent = containerReader(topology, node, async (connection) => {
+        const listed = await list(connection);
+        expected = topology.expect === undefined ? [] : expectedAmong(topology, listed);
+        return listed;
+      });
+      const read = async (connection: HostConnection): Promise<ObservedContainer> => ({
+        ...(await readAgent(connection)),
+        ...(expected.length > 0 && { expected }),
+      });
       const record = async (signal: AbortSignal) => {
         const container = await observer.on(via.name, signal, read);
         observer.setHost(via.name, { container });

@@ -16,6 +16,7 @@ import { discover } from './discover.js';
 import { withNames } from './names.js';
 import { Observer, type ObserverOptions } from './observer.js';
 import { aliveIn, newRound, type Round } from './round.js';
+import { visitSites } from './sites.js';
 
 /** Their requests share the few connections to one agent. */
 export const FORWARDED_AT_ONCE = 2;
@@ -94,7 +95,10 @@ async function renewAfterLostHosts({ observer, selfOf, signal }: Round): Promise
  */
 export async function observe(
   access: ClusterAccess,
-  options: Pick<ObserverOptions, 'timeoutMs' | 'skipsLabeled' | 'skipsHosts' | 'remembered'> = {},
+  options: Pick<
+    ObserverOptions,
+    'timeoutMs' | 'skipsLabeled' | 'skipsHosts' | 'visitsSites' | 'remembered'
+  > = {},
 ): Promise<Evidence> {
   const signal = AbortSignal.any(access.context.signal === undefined ? [] : [access.context.signal]);
   const observer = new Observer(access, options);
@@ -110,9 +114,13 @@ export async function observe(
       }),
       ...[...containerReaders(observer, round.containers).values()].map((read) => read(signal)),
     ]);
-    const [survey] = await Promise.all([readSurvey({ ...round, ready }), ready]);
+    const [survey, sites] = await Promise.all([
+      readSurvey({ ...round, ready }),
+      visitSites(options.visitsSites ? access.topology.expect : [], signal),
+      ready,
+    ]);
     await renewAfterLostHosts(round);
-    const evidence = { ...observer.evidence, survey };
+    const evidence = { ...observer.evidence, survey, ...(sites.length > 0 && { sites }) };
     if (!options.skipsLabeled) return await withNames(round, evidence);
     return { ...evidence, datacenters: evidence.datacenters.map((seen) => ({ ...seen, troubled: PENDING })) };
   } finally {

@@ -1,11 +1,10 @@
-/** Reads what the rule on names needs of the catalog. A datacenter takes no request if its checks all pass and no instance is muted. */
+/** Reads what the rule on names needs of the catalog. A datacenter takes no request if its checks all pass, and the document names none of its services. */
 import { numbering } from '../../../shared/doctor/report-redaction.js';
 import { type Evidence, updateDatacenter } from '../../../shared/live/evidence.js';
 import { isResolvableLabel } from '../../../shared/live/lookup-name.js';
 import { crashedInstances } from '../../../shared/live/names/crashes.js';
-import { containersIn, suspectsIn } from '../../../shared/live/names/index.js';
+import { containersIn, namedServices, suspectsIn } from '../../../shared/live/names/index.js';
 import { complete, gapOf, unavailable } from '../../../shared/reading.js';
-import { mutedServices } from '../../../shared/values/mutes.js';
 import type { ConsulApi } from '../../consul/client.js';
 import { readServices } from '../agents/answers.js';
 import { fromAny, responding } from './datacenter.js';
@@ -41,7 +40,7 @@ export async function withNames({ observer, signal }: Round, evidence: Evidence)
     const { services, nodes } = suspectsIn(seen);
     for (const one of [...crashedInstances(seen.name, containersIn(evidence, seen)), ...(remembered ?? [])])
       if (one.datacenter === seen.name) services.add(one.service);
-    for (const service of mutedServices(evidence.mutes, seen.name)) services.add(service);
+    for (const service of namedServices(evidence, seen.name)) services.add(service);
     const troubled =
       services.size + nodes.size === 0
         ? complete([])

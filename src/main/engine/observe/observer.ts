@@ -21,6 +21,7 @@ import type { AbsentInstance } from '../../../shared/live/names/types.js';
 import { complete, partial, type Reading, unavailable } from '../../../shared/reading.js';
 import { msg } from '../../../shared/text/index.js';
 import { defined } from '../../../shared/values/defined.js';
+import { expectedServices } from '../../../shared/values/expected.js';
 import type { ConsulApi, ConsulApiOptions } from '../../consul/client.js';
 import { attempt } from '../../consul/reading.js';
 import type { HostConnection } from '../../host/types.js';
@@ -52,6 +53,8 @@ export interface ObserverOptions {
   readonly skipsLabeled?: true;
   /** Leaves out what only a visit to each host shows, which is most of a reading's cost. */
   readonly skipsHosts?: boolean;
+  /** Also requests the expected addresses, from this computer. */
+  readonly visitsSites?: boolean;
   /** Set by a watcher: the services that were not up at its last reading, which are read too. */
   readonly remembered?: readonly Pick<AbsentInstance, 'datacenter' | 'service'>[];
 }
@@ -77,6 +80,7 @@ function unreadEvidence({ topology, routes, hosts, address, token }: ClusterAcce
     startedAt: Date.now(),
     token,
     ...(topology.mute && { mutes: topology.mute }),
+    ...(topology.expect && { expects: expectedServices(topology.expect) }),
     ...(topology.longCertificates === true && { longCertificates: true }),
     managesDns: topology.secure.acl && topology.keptSecurity?.anonymousAccess !== true,
     ...(topology.dns !== undefined && { needsDns: true }),

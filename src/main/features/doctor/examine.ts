@@ -51,7 +51,7 @@ async function examineAddress(
 ): Promise<InspectedEvidence> {
   const { signal, timeoutMs, onProgress } = options;
   onProgress?.([connection.address], 1);
-  const observed = observe(access, { timeoutMs });
+  const observed = observe(access, { timeoutMs, visitsSites: true });
   const judged = observed.then((evidence) => ({
     evidence,
     isSick: buildLiveState(evidence, null, Date.now()).problems.some(
@@ -91,7 +91,10 @@ async function examineAddress(
 async function examineDocument(access: ClusterAccess, options: ExamineOptions): Promise<InspectedEvidence> {
   const { topology, routes, context } = access;
   if (topology.connection !== undefined) return await examineAddress(access, topology.connection, options);
-  const observed = observe({ ...access, readsAsRoot: true }, { timeoutMs: options.timeoutMs });
+  const observed = observe(
+    { ...access, readsAsRoot: true },
+    { timeoutMs: options.timeoutMs, visitsSites: true },
+  );
   const [{ hosts, result }] = await Promise.all([
     visitMachines(
       routes.map(({ via }) => via),

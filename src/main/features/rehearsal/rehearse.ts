@@ -53,6 +53,8 @@ function moved(topology: Topology, twin: Twin): Topology {
     serialiseTopology({
       ...hooks(PLAN_PARTS, 'onTwinHosts').reduce((document, adapt) => adapt(document), topology),
       id: ID,
+      // The twin runs no applications.
+      expect: [],
       image: twin.imageFor(topology.image),
       firewall: 'open',
       hosts,

@@ -12,7 +12,7 @@ export async function readStatus(
   topology: Topology,
   signal: AbortSignal,
 ): Promise<ClusterStatus> {
-  const found = await cluster.ask(topology, (context) => status(topology, context), {
+  const found = await cluster.ask(topology, (context) => status(topology, context, { visitsSites: true }), {
     signal,
     orAnonymous: true,
   });

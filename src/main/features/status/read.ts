@@ -5,7 +5,11 @@ import { type AccessContext, openCluster } from '../../engine/access/index.js';
 import { observe } from '../../engine/observe/index.js';
 
 /** Reads a cluster once, and returns its status. @throws as {@link observe} */
-export async function status(topology: Topology, context: AccessContext): Promise<ClusterStatus> {
-  const evidence = await observe(openCluster(topology, context));
+export async function status(
+  topology: Topology,
+  context: AccessContext,
+  { visitsSites = false } = {},
+): Promise<ClusterStatus> {
+  const evidence = await observe(openCluster(topology, context), { visitsSites });
   return statusOf(buildLiveState(evidence, null, Date.now()), evidence.datacenters);
 }

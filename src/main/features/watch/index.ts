@@ -1,16 +1,18 @@
 /** Live view: the cluster's live state and events, as reported by any healthy server. */
 
-import { PENDING } from '../../../shared/live/evidence.js';
+import { failureOf, PENDING } from '../../../shared/live/evidence.js';
 import type { HostEvents } from '../../../shared/live/host-events.js';
 import type { LiveState } from '../../../shared/live/index.js';
 import type { NameMemory } from '../../../shared/live/names/memory.js';
 import { visibleIn } from '../../../shared/reading.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import { expectedAddresses } from '../../../shared/values/expected.js';
 import { type AccessContext, type ClusterAccess, openCluster } from '../../engine/access/index.js';
 import { containerReaders, isInDocker } from '../../engine/observe/containers.js';
 import { selectReader } from '../../engine/observe/datacenter.js';
 import { discover } from '../../engine/observe/discover.js';
 import { Observer } from '../../engine/observe/observer.js';
+import { pendingVisit, SiteWatch } from '../../engine/observe/sites.js';
 import { ContainerEvents } from './container-events.js';
 import { DatacenterWatch } from './datacenter.js';
 import { forwardedPoller, linkPoller } from './federation.js';
@@ -98,6 +100,9 @@ class Watch implements ClusterWatch {
       observer.set(name, { permissions: PENDING, checks: PENDING, instances: PENDING, autopilot: PENDING });
       for (const source of observer.servers(name)) observer.setView(source, { leader: PENDING });
     }
+    const { expect } = observer.access.topology;
+    const sites = new SiteWatch(signal, () => observer.update({ sites: sites.visits }));
+    if (expect) observer.update({ sites: expectedAddresses(expect).map(pendingVisit) });
     this.#publisher.start();
     const address = new Poller(async () => {
       if (await discover(observer, signal)) {
@@ -105,6 +110,8 @@ class Watch implements ClusterWatch {
         this.resume();
       }
       const { agent, datacenters } = observer.evidence.address ?? {};
+      // A document whose connection the user has declined sends nothing.
+      if (agent === undefined || failureOf(agent)?.code !== 'auth-failed') void sites.follow(expect);
       return agent?.state === 'unavailable' || datacenters?.state === 'unavailable'
         ? POLL_MS.failed
         : POLL_MS.address;

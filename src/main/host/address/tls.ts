@@ -41,7 +41,7 @@ export async function readCas(written: string | undefined): Promise<string | und
 }
 
 /** Returns Node's CAs with those of the system, which Node offers from 22.15 on; undefined selects Node's alone. */
-function systemCas(): string[] | undefined {
+export function systemCas(): string[] | undefined {
   const { getCACertificates: list } = tls as { getCACertificates?: (type: 'default' | 'system') => string[] };
   return list && [...list('default'), ...list('system')];
 }

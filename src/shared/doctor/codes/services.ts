@@ -192,6 +192,11 @@ export const SERVICE_CODES = {
     'context deadline exceeded',
   ),
   'name-down': entry(msg`A service, or one of its tags, has no instance in DNS`, LOOK_UP),
+  'too-few-instances': entry(msg`A service has fewer healthy instances than expected`, LOOK_UP),
+  'site-down': entry(
+    msg`An expected address is down`,
+    msg`Check the proxy in front of it, and read the application’s log.`,
+  ),
   'check-output-cut': entry(
     msg`A check stores part of a character`,
     msg`Write output_max_size: false in the check.`,
@@ -217,6 +222,10 @@ export const SERVICE_CODES = {
 } as const;
 
 export const SERVICE_RISKS = {
+  'site-certificate-ends': entry(
+    msg`The certificate of an expected address expires soon`,
+    msg`Find out why it has not been renewed.`,
+  ),
   'name-degraded': entry(msg`A name answers, but one of its instances fails or warns`, LOOK_UP),
   /** Targets: service IDs. */
   'check-missing': entry(

@@ -97,10 +97,21 @@ export function withVerdicts(c: Case, verdicts: readonly LiveProblem[]): Case {
     const explains = (one: LiveProblem): boolean => one === verdict || cause?.explains?.(one) === true;
     if (cause === undefined) {
       const host = c.agents[0]?.host ?? '';
-      const evidence = [
-        observed(host, c.at, msg`the instances that do not pass are on ${nodes.slice(0, 8)}`),
-      ];
-      causes.push({ code: code as FindingCode, datacenter, service, nodes, message, evidence, explains });
+      const evidence =
+        nodes.length === 0
+          ? []
+          : [observed(host, c.at, msg`the instances that do not pass are on ${nodes.slice(0, 8)}`)];
+      const next = verdict.expected && msg`Start the missing instances. ${verdict.hint ?? ''}`;
+      causes.push({
+        code: code as FindingCode,
+        datacenter,
+        service,
+        nodes,
+        message,
+        evidence,
+        explains,
+        ...(next && { next }),
+      });
     } else {
       // A risk is printed without its symptoms.
       const isOwnRisk = !isFault(cause) && cause.service !== undefined;

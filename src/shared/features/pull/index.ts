@@ -124,6 +124,19 @@ export function mergeDocuments(input: MergeInput, choose: Choose = () => undefin
   };
 }
 
+/** Turns `expect` into a comment: a host must not choose the addresses that this computer requests. */
+function withoutExpect(applied: ReturnType<typeof parseApplied>, id: string): typeof applied {
+  const { expect, ...others } = applied.written;
+  if (expect === undefined) return applied;
+  const comment = [
+    'The applied document had these entries. Check them before you remove the comment signs.',
+    'expect:',
+    ...list(expect).map((entry) => `  - ${JSON.stringify(entry)}`),
+  ];
+  const text = `${rewrite(applied.text, others).trimEnd()}\n${comment.map((line) => `# ${line}\n`).join('')}`;
+  return parseApplied(text, id);
+}
+
 export interface Recovered {
   readonly text: string;
   readonly name: string;
@@ -136,7 +149,7 @@ export interface Recovered {
  * @throws RaftyardError conflict if the document is invalid or another cluster's
  */
 export function recoverDocument(document: string, id: string, login: SshSettings): Recovered {
-  const applied = parseApplied(document, id);
+  const applied = withoutExpect(parseApplied(document, id), id);
   const { written, topology } = applied;
   const { identity } = login;
   const withKey = (owner: unknown): Fields => {

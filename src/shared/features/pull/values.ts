@@ -72,12 +72,13 @@ export const spellingFor = (ours: Topology, ...others: readonly (Topology | unde
   hasApplications: [ours, ...others].some((one) => one?.applications?.length),
 });
 
-/** Returns what a topology says about the cluster: with client groups expanded and defaults filled in, and without SSH settings. */
+/** Returns what a topology says about the cluster: with client groups expanded and defaults filled in, and without SSH settings and `expect`. */
 export function clusterValues(
   topology: Topology,
   { byMeaning, withoutBodies, hasApplications }: Spelling,
 ): Fields {
-  const settings = writeSettings(SETTINGS, topology);
+  // A host must not choose the addresses that this computer requests.
+  const { expect: _expect, ...settings } = writeSettings(SETTINGS, topology);
   return {
     ...(byMeaning
       ? { ...meaningOf(settings, hasApplications), secure: topology.secure }

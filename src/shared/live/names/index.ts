@@ -2,9 +2,24 @@
 import { groupBy } from '../../group-by.js';
 import { oncePer } from '../../memo.js';
 import { complete, gapOf, mapReading, type Reading, unavailable, visibleIn } from '../../reading.js';
-import { mutedServices } from '../../values/mutes.js';
+import { matches, mutedServices } from '../../values/mutes.js';
 import { servicesOf } from '../datacenter.js';
-import { answers, type DatacenterEvidence, type Evidence, lastKnown, PENDING } from '../evidence.js';
+import {
+  answers,
+  type DatacenterEvidence,
+  type Evidence,
+  isPending,
+  lastKnown,
+  PENDING,
+} from '../evidence.js';
+import { tallyOf } from '../expected/instances.js';
+import {
+  fallsShort,
+  homeOf,
+  type JudgedService,
+  judgeExpected,
+  withShortfall,
+} from '../expected/services.js';
 import { instanceKey } from '../lookup.js';
 import { leaderIn } from '../merge.js';
 import type { ObservedCheck } from '../observations.js';
@@ -33,6 +48,12 @@ export function suspectsIn({ checks }: DatacenterEvidence) {
   };
 }
 
+/** Returns the services that must be read although their checks pass, in lower case. */
+export const namedServices = ({ mutes, expects = [] }: Evidence, datacenter: string): string[] => [
+  ...mutedServices(mutes, datacenter),
+  ...expects.flatMap((entry) => (matches(entry.datacenter, datacenter) ? entry.service.toLowerCase() : [])),
+];
+
 interface TroubledService {
   readonly datacenter: string;
   readonly service: string;
@@ -43,7 +64,7 @@ export const isLed = ({ servers }: DatacenterEvidence): boolean =>
   servers.some((view) => answers(view) && leaderIn(view) !== '');
 
 /**
- * Returns the services that may not be up, and those with a muted instance. Without a leader the catalog is outdated, and ACLs may hide a
+ * Returns the services that may not be up, the expected ones, and those with a muted instance. Without a leader the catalog is outdated, and ACLs may hide a
  * healthy instance.
  */
 export function troubledIn(evidence: Evidence, seen: DatacenterEvidence): Reading<TroubledService[]> {
@@ -61,7 +82,7 @@ export function troubledIn(evidence: Evidence, seen: DatacenterEvidence): Readin
   );
   const all = visibleIn(read) ?? [];
   const { services, nodes } = suspectsIn(seen);
-  for (const name of [...absent.keys(), ...mutedServices(evidence.mutes, datacenter)]) services.add(name);
+  for (const name of [...absent.keys(), ...namedServices(evidence, datacenter)]) services.add(name);
   for (const { node, service } of all) if (nodes.has(node)) services.add(service.toLowerCase());
   // The rules on servers judge Consul's own service.
   services.delete('consul');
@@ -88,14 +109,45 @@ export function troubledIn(evidence: Evidence, seen: DatacenterEvidence): Readin
   );
 }
 
+const servicesByDatacenter = oncePer((evidence: Evidence) =>
+  evidence.datacenters.map((seen) => ({ seen, services: troubledIn(evidence, seen) })),
+);
+
+/** Judges each service of the document's `expect`. */
+export const expectedIn = oncePer((evidence: Evidence): JudgedService[] =>
+  (evidence.expects ?? []).map((entry) => {
+    const own = servicesByDatacenter(evidence).filter(({ seen }) => matches(entry.datacenter, seen.name));
+    const tallies = own.flatMap(({ seen, services }) => {
+      if (services.state !== 'complete') return [];
+      const registered = services.value.find(({ service }) => matches(entry.service, service));
+      return tallyOf(entry, registered?.instances ?? [], evidence, seen);
+    });
+    if (own.length > 0 && tallies.length === own.length) return judgeExpected(entry, tallies);
+    const isAwaited = own.some(({ seen, services }) => isLed(seen) && isPending(services));
+    return judgeExpected(entry, tallies, isAwaited ? 'pending' : 'unknown');
+  }),
+);
+
+function withShortfalls(evidence: Evidence, datacenter: string, verdicts: NameVerdict[]): NameVerdict[] {
+  const short = expectedIn(evidence).filter((one) => fallsShort(one) && homeOf(one) === datacenter);
+  const byService = new Map(verdicts.map((verdict) => [verdict.service.toLowerCase(), verdict]));
+  for (const [service, entries] of groupBy(short, ({ entry }) => entry.service.toLowerCase()))
+    byService.set(service, withShortfall(byService.get(service), datacenter, entries));
+  return [...byService.values()];
+}
+
 /** Returns the verdicts of each datacenter. */
 export const verdictsOf = oncePer(
   (evidence: Evidence): ReadonlyMap<string, Reading<NameVerdict[]>> =>
     new Map(
-      evidence.datacenters.map((seen) => [
+      servicesByDatacenter(evidence).map(({ seen, services }) => [
         seen.name,
-        mapReading(troubledIn(evidence, seen), (all) =>
-          all.flatMap(({ instances, ...place }) => judgeService(place, instances, evidence.mutes) ?? []),
+        mapReading(services, (all) =>
+          withShortfalls(
+            evidence,
+            seen.name,
+            all.flatMap(({ instances, ...place }) => judgeService(place, instances, evidence.mutes) ?? []),
+          ),
         ),
       ]),
     ),

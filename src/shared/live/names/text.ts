@@ -44,9 +44,30 @@ function excuseText(verdict: NameVerdict, several: boolean): Message {
     : msg`${subject} has no instance in DNS yet, because its checks have not run`;
 }
 
+function shortfallText(
+  { state, troubled }: NameVerdict,
+  { wanted, healthy, containers: [idle] }: NonNullable<NameVerdict['shortfall']>,
+  subject: Text,
+): Message {
+  const cause =
+    idle &&
+    (idle.isUnhealthy
+      ? msg`container ${idle.name} on ${idle.host} fails its HEALTHCHECK`
+      : msg`container ${idle.name} on ${idle.host} is not running`);
+  if (state !== 'down') {
+    const count = msg`${subject} is degraded: it has ${healthy} of ${wanted} expected instances`;
+    return cause ? msg`${count}; ${cause}` : count;
+  }
+  if (cause) return msg`${subject} is down: ${cause}`;
+  return troubled.length > 0
+    ? msg`${subject} is down: it has no healthy instance`
+    : msg`${subject} is down: it is expected, but has no instance`;
+}
+
 export function verdictText(verdict: NameVerdict, several: boolean): Message {
   const { state, instances, inDns, troubled } = verdict;
   const subject = subjectOf(verdict, several);
+  if (verdict.shortfall) return shortfallText(verdict, verdict.shortfall, subject);
   if (state === 'excused') return excuseText(verdict, several);
   if (state === 'down')
     return isReaped(verdict)

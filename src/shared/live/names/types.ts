@@ -38,6 +38,19 @@ export interface NameVerdict {
     readonly tags: readonly string[];
     readonly instances: readonly Pick<JudgedInstance, 'node' | 'id'>[];
   };
+  /** Present if the document expects more healthy instances than there are. */
+  readonly shortfall?: {
+    readonly wanted: number;
+    readonly healthy: number;
+    /** The nodes that are known to lack one. */
+    readonly nodes: readonly string[];
+    /** The containers that would provide one. Unless it is unhealthy, such a container does not run. */
+    readonly containers: readonly {
+      readonly name: string;
+      readonly host: string;
+      readonly isUnhealthy: boolean;
+    }[];
+  };
   /** The exact entries that would accept the reported instances, without their datacenter. */
   readonly mutes: readonly Mute[];
 }

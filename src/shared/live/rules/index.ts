@@ -13,6 +13,7 @@ import { ADOPTED_RULES } from './adopted.js';
 import { AGREEMENT_RULE } from './agreement.js';
 import { BACKUP_RULES } from './backups.js';
 import { CONTAINER_DNS_RULES } from './container-dns.js';
+import { EXPECTED_RULE, mayPersist } from './expected.js';
 import { FAILED_CONTAINER_RULES } from './failed-containers.js';
 import { FEDERATION_RULES } from './federation.js';
 import { gapProblems } from './gaps.js';
@@ -32,6 +33,7 @@ import { SPLIT_RULES } from './split.js';
 
 const RULES = [
   LOST_DATA_RULE,
+  EXPECTED_RULE,
   OPEN_WORK_RULE,
   RAFT_RULES,
   MEMBER_RULES,
@@ -86,7 +88,11 @@ export function gapsOver(
   const cluster = { evidence, datacenters };
   // Not needed for a cluster without problems.
   let skipped: readonly Skipped[] | undefined;
-  return ({ code, datacenter, node, host, service = '', nodes = [] }) => {
+  return (found) => {
+    const { code, datacenter, node, host, service = '', nodes = [] } = found;
+    if (mayPersist(evidence, found)) return [EVERYTHING];
+    // An address is requested without the cluster.
+    if (found.address !== undefined) return [];
     if (evidence.address?.identity?.match === 'other' || datacenters.length === 0) return [EVERYTHING];
     const index = datacenters.findIndex(({ name }) => name === datacenter);
     const [live, seen] = [datacenters[index], evidence.datacenters[index]];

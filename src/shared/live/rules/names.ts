@@ -12,11 +12,22 @@ import type { LiveEvent, LiveProblem } from '../types.js';
 import { type Cluster, eachDatacenter, rule } from './rule.js';
 import { withheldProblem } from './withheld.js';
 
+const CHANGE_EXPECT = msg`If that is intended, change the document’s expect list.`;
+
 function problemsOf(verdict: NameVerdict, seen: DatacenterEvidence, cluster: Cluster): LiveProblem[] {
   const several = cluster.datacenters.length > 1;
-  const { datacenter, service, state, tags, troubled, muted } = verdict;
+  const { datacenter, service, state, tags, troubled, muted, shortfall } = verdict;
   const place = { datacenter, service };
   const message = verdictText(verdict, several);
+  if (shortfall)
+    return [
+      {
+        ...problem(state === 'down' ? 'name-down' : 'too-few-instances', place, message, CHANGE_EXPECT),
+        ...(tags.length > 0 && { tags }),
+        nodes: shortfall.nodes,
+        expected: true,
+      },
+    ];
   if (muted) return [];
   // Maintenance and redeploys have their own reports.
   if (state === 'excused')

@@ -1,4 +1,4 @@
-/** Compares documents by what they deploy. SSH settings and the names of hosts are left out: they can differ between operators. */
+/** Compares documents by what they deploy. SSH settings, the names of hosts and `expect` are left out: they can differ between operators. */
 import { digestOf } from '../../digest.js';
 import { meaningOf } from '../../topology/defaults.js';
 import type { Topology } from '../../topology/types.js';
@@ -42,7 +42,7 @@ function collect(keys: Map<string, string>, key: string, value: unknown): void {
 }
 
 function keysOf(topology: Topology, byMeaning = false, hasApplications = false): Keys {
-  const { hosts, datacenters, secureByOmission: _omitted, ...given } = topology;
+  const { hosts, datacenters, secureByOmission: _omitted, expect: _expect, ...given } = topology;
   const settings = byMeaning ? meaningOf(given, hasApplications) : given;
   const byName = new Map(hosts.map((host) => [host.name, host]));
   const nodes = datacenters.flatMap(({ name: datacenter, nodes: own }) =>

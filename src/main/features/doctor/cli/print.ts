@@ -1,9 +1,11 @@
 /** Formats the result of `doctor`: each cause with its evidence, next step and symptoms; then the risks and the gaps. */
+
 import { oneLine } from '../../../../shared/clean.js';
 import { FAULT_CODES, type FindingCode } from '../../../../shared/doctor/codes.js';
 import type { DoctorResult } from '../../../../shared/doctor/result.js';
 import type { Finding, Note, Observation } from '../../../../shared/doctor/types.js';
 import { groupBy } from '../../../../shared/group-by.js';
+import { afterExpected } from '../../../../shared/live/application-health.js';
 import { muteHint } from '../../../../shared/live/names/text.js';
 import {
   exactTimeText,
@@ -117,14 +119,14 @@ function riskLines(risks: readonly (Finding | Note)[], room: number, style: Styl
 }
 
 export function resultLines(result: DoctorResult, style: Style, options: PrintOptions): string[] {
-  const { cluster, asOf, health, apiOnly, muted, unchecked } = result;
+  const { cluster, asOf, health, apiOnly, muted, unchecked, expected } = result;
   const { verbose } = options;
   const findings = [...result.findings, ...result.notes];
   const inFull = findings.filter(({ severity }) => severity === 'fault' || verbose);
   const verdict =
     apiOnly && health === 'healthy'
-      ? style('green', msg`no fault is visible through the API`)
-      : healthText(health === 'healthy', health === 'unknown', style);
+      ? style('green', afterExpected(expected, msg`no fault is visible through the API`))
+      : healthText(health === 'healthy', health === 'unknown', style, { expected });
   const doubts = health === 'healthy' ? findings.filter(isInDoubt).length : 0;
   const reserve =
     doubts === 0

@@ -1,16 +1,15 @@
 /** Formats the status of a cluster as a table. Consul's own terms (server, voter, leader, alive) are not translated. */
 
-import { applicationHealthOf, qualifiedHealth } from '../../../../shared/live/application-health.js';
+import {
+  type ApplicationHealth,
+  afterExpected,
+  applicationHealthOf,
+  healthyTitle,
+  qualifiedHealth,
+} from '../../../../shared/live/application-health.js';
 import { isHealthUnknown, type LiveProblem } from '../../../../shared/live/index.js';
 import { foldedByName } from '../../../../shared/live/names/fold.js';
-import {
-  causeOf,
-  dateText,
-  groupSimilar,
-  type Message,
-  msg,
-  type Text,
-} from '../../../../shared/text/index.js';
+import { causeOf, dateText, groupSimilar, msg, type Text } from '../../../../shared/text/index.js';
 import { similarLines } from '../../../cli/print/findings.js';
 import { type Style, table } from '../../../cli/print/style.js';
 import type { ClusterStatus, NodeStatus } from '../../../engine/types.js';
@@ -55,11 +54,18 @@ function leaderOf(
   return style('red', codes.includes('stale') ? msg`leader unknown` : msg`no leader`);
 }
 
-/** @param qualified the words that replace "healthy" */
-export function healthText(healthy: boolean, unknown: boolean, style: Style, qualified?: Message): string {
-  if (unknown) return style('yellow', msg`health unknown`);
-  if (healthy && qualified !== undefined) return style('yellow', qualified);
-  return healthy ? style('green', msg`healthy`) : style('red', msg`unhealthy`);
+/** Returns the title of a cluster's health. @param known what is known of its applications */
+export function healthText(
+  healthy: boolean,
+  unknown: boolean,
+  style: Style,
+  known: ApplicationHealth | { readonly expected: ApplicationHealth['expected'] } | undefined,
+): string {
+  const expected = known?.expected;
+  if (unknown) return style('yellow', afterExpected(expected, msg`health unknown`));
+  if (!healthy) return style('red', afterExpected(expected, msg`unhealthy`));
+  const qualified = known && 'servicesDown' in known ? qualifiedHealth(known) : undefined;
+  return qualified ? style('yellow', qualified) : style('green', healthyTitle(expected));
 }
 
 /** Omits that a node has failed if its container does not run: that problem is the cause, and the table shows the failure. */
@@ -73,8 +79,8 @@ function withoutExplained(problems: readonly LiveProblem[]): LiveProblem[] {
 export function statusLines(raw: ClusterStatus, style: Style, verbose = false): string[] {
   const { say } = style;
   const status = say(raw);
-  const applications = applicationHealthOf({ problems: [...raw.warnings, ...raw.notes] });
-  const health = healthText(status.healthy, isHealthUnknown(raw), style, qualifiedHealth(applications));
+  const applications = applicationHealthOf({ ...raw, problems: [...raw.warnings, ...raw.notes] });
+  const health = healthText(status.healthy, isHealthUnknown(raw), style, applications);
   const lines = [`${status.cluster}: ${health}`];
   for (const datacenter of status.datacenters) {
     lines.push('', `${style('cyan', datacenter.name)}  ${leaderOf(datacenter, raw, style)}`);

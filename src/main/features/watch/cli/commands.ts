@@ -7,10 +7,10 @@ import PQueue from 'p-queue';
 import { toEnvelope } from '../../../../shared/errors.js';
 import { toJson } from '../../../../shared/json.js';
 import { keyOf } from '../../../../shared/live/alerts.js';
-import { qualifiedHealth } from '../../../../shared/live/application-health.js';
+import type { ApplicationHealth } from '../../../../shared/live/application-health.js';
 import { type Alert, hasError, type LiveProblem } from '../../../../shared/live/index.js';
 import { foldedByName } from '../../../../shared/live/names/fold.js';
-import { type Message, msg } from '../../../../shared/text/index.js';
+import { msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { App } from '../../../cli/app.js';
 import { loadTopology } from '../../../cli/documents.js';
@@ -41,13 +41,12 @@ const MAX_SUMMARY = 4000;
 
 const TITLES = { error: msg`problem:`, warning: msg`warning:`, note: msg`note:` };
 
-/** @param qualified the words that replace "healthy" */
 const linesOf = (
   { cluster, healthy, unknown, began, ended, withdrawn = [], notes = [] }: Change,
-  qualified: Message | undefined,
+  applications: ApplicationHealth | undefined,
   style: Style,
 ): string[] => [
-  `${style.say(cluster)}: ${healthText(healthy, unknown === true, style, qualified)}`,
+  `${style.say(cluster)}: ${healthText(healthy, unknown === true, style, applications)}`,
   ...foldedByName([...began, ...notes]).flatMap((one) => [
     `  ${style(one.severity === 'error' ? 'red' : 'yellow', TITLES[one.severity])} ${style.say(one.message)}`,
     ...adviceLines(one, style),
@@ -58,22 +57,22 @@ const linesOf = (
   ),
 ];
 
-/** Returns a function that reads a document's mutes again. While the file is unusable, it keeps the last ones, and says so once. */
-function mutesReader(app: App, file: string, topology: Topology): () => Promise<Topology['mute']> {
-  let mutes = topology.mute;
+/** Returns a function that reads a document's mutes and expectations again. While the file is unusable, it keeps the last ones, and says so once. */
+function documentReader(app: App, file: string, topology: Topology): () => Promise<Topology> {
+  let latest = topology;
   let readVersion: number | null | undefined;
   return async () => {
     const found = await stat(file).catch(() => null);
     const version = found?.ctimeMs ?? null;
     // A pipe can be read only once.
-    if (version === readVersion || found?.isFile() === false) return mutes;
+    if (version === readVersion || found?.isFile() === false) return latest;
     readVersion = version;
     try {
-      mutes = (await loadTopology(file)).mute;
+      latest = await loadTopology(file);
     } catch (error) {
-      app.note(msg`the earlier mutes stay in effect: ${toEnvelope(error).message}`);
+      app.note(msg`the earlier mutes and expectations stay in effect: ${toEnvelope(error).message}`);
     }
-    return mutes;
+    return latest;
   };
 }
 
@@ -120,8 +119,15 @@ export async function watch(
   const signal = AbortSignal.any([app.signal, over.signal]);
   const commands = new PQueue({ concurrency: 1 });
   const wasHealthy = new Map<string, boolean>();
-  const emit = (change: Change, qualified: Message | undefined, gaps: readonly string[]): void => {
-    const [first, ...more] = [...linesOf(change, qualified, app.style), ...gaps.map((line) => `  ${line}`)];
+  const emit = (
+    change: Change,
+    applications: ApplicationHealth | undefined,
+    gaps: readonly string[],
+  ): void => {
+    const [first, ...more] = [
+      ...linesOf(change, applications, app.style),
+      ...gaps.map((line) => `  ${line}`),
+    ];
     if (app.json) app.event(change);
     else
       for (const line of [`${app.style('dim', `${change.at.slice(0, 19)}Z`)} ${first}`, ...more])
@@ -132,28 +138,28 @@ export async function watch(
       began.length + ended.length + withdrawn.length === 0 &&
       wasHealthy.get(file) === healthy;
     wasHealthy.set(file, healthy);
-    const summary = linesOf(change, qualified, styleIn(app.language, false)).join('\n');
+    const summary = linesOf(change, applications, styleIn(app.language, false)).join('\n');
     if (onChange !== undefined && !isOnlyNotes)
       void commands.add(() => runCommand(app, onChange, change, summary));
     if (untilProblem === true && hasError(began)) over.abort();
   };
   const watches = documents.map(({ file, topology }) => {
     let open: readonly LiveProblem[] = [];
-    let qualified: Message | undefined;
+    let applications: ApplicationHealth | undefined;
     const onAlert = (alert: Alert, current: readonly LiveProblem[]): void => {
       const ended = new Set([...alert.ended, ...(alert.withdrawn ?? [])].map(keyOf));
       open = [...open.filter((one) => !ended.has(keyOf(one))), ...alert.began];
       const began = alert.began.map(adviser(file, topology, open));
       emit(
         { type: 'change', at: new Date().toISOString(), file, cluster: topology.name, ...alert, began },
-        qualified,
+        applications,
         notCheckedLines(current, app.style, app.options.verbose === true),
       );
     };
     return watchProblems(cluster, topology, onAlert, signal, {
-      readMutes: mutesReader(app, file, topology),
-      onSummary: ({ applications }) => {
-        qualified = qualifiedHealth(applications);
+      readDocument: documentReader(app, file, topology),
+      onSummary: (summary) => {
+        applications = summary.applications;
       },
     });
   });

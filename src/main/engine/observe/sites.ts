@@ -1,0 +1,79 @@
+/** Requests the expected addresses: once for `status` and `doctor`, and again and again for a watcher. */
+import type { SiteVisit } from '../../../shared/live/expected/evidence.js';
+import { type Expectation, expectedAddresses, shownAddress } from '../../../shared/values/expected.js';
+import { pause } from '../../lib/wait.js';
+
+const EVERY_MS = 30_000;
+
+type Expectations = readonly Expectation[] | undefined;
+
+async function visit(address: string, signal: AbortSignal): Promise<SiteVisit> {
+  const { visitSite } = await import('../../probes/sites/visit.js');
+  return await visitSite(address, signal);
+}
+
+/** @throws RaftyardError cancelled */
+export const visitSites = (expect: Expectations, signal: AbortSignal): Promise<SiteVisit[]> =>
+  Promise.all(expectedAddresses(expect).map((address) => visit(address, signal)));
+
+export const pendingVisit = (address: string): SiteVisit => ({
+  url: shownAddress(address),
+  outcome: 'pending',
+});
+
+interface Followed {
+  readonly ending: AbortController;
+  visit: SiteVisit;
+  first?: Promise<void>;
+}
+
+/** Asks each address every 30 seconds. One that was up stays so until it has failed twice in a row. */
+export class SiteWatch {
+  readonly #followed = new Map<string, Followed>();
+
+  /** @param signal ends all requests */
+  constructor(
+    readonly signal: AbortSignal,
+    readonly onVisit: () => void = () => undefined,
+    readonly request = visit,
+  ) {}
+
+  get visits(): SiteVisit[] {
+    return [...this.#followed.values()].map((one) => one.visit);
+  }
+
+  /** Follows these addresses and no others. Resolves once each has been asked. */
+  async follow(expect: Expectations): Promise<void> {
+    const addresses = expectedAddresses(expect);
+    for (const [address, { ending }] of this.#followed) {
+      if (addresses.includes(address)) continue;
+      ending.abort();
+      this.#followed.delete(address);
+    }
+    for (const address of addresses) {
+      if (this.#followed.has(address)) continue;
+      const followed: Followed = { ending: new AbortController(), visit: pendingVisit(address) };
+      this.#followed.set(address, followed);
+      followed.first = new Promise((asked) => {
+        // It ends only when it is canceled.
+        this.#keepAsking(address, followed, asked).catch(() => asked());
+      });
+    }
+    await Promise.all([...this.#followed.values()].map(({ first }) => first));
+  }
+
+  async #keepAsking(address: string, followed: Followed, asked: () => void): Promise<never> {
+    const signal = AbortSignal.any([this.signal, followed.ending.signal]);
+    for (let wasUp = false; ; ) {
+      const began = performance.now();
+      const latest = await this.request(address, signal);
+      signal.throwIfAborted();
+      const isFirstFailure = wasUp && latest.outcome !== 'up';
+      wasUp = latest.outcome === 'up';
+      if (!isFirstFailure) followed.visit = latest;
+      this.onVisit();
+      asked();
+      await pause(Math.max(0, began + EVERY_MS - performance.now()), { signal });
+    }
+  }
+}

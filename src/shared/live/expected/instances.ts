@@ -1,0 +1,164 @@
+/** Collects what a datacenter has of an expected service, in its catalog and on its hosts. Pure. */
+import { oncePer } from '../../memo.js';
+import { credibleCopies } from '../../plan/open-work/claims.js';
+import { openAmong, type WorkSummary } from '../../plan/open-work/rules.js';
+import { visibleIn } from '../../reading.js';
+import type { ExpectedService } from '../../values/expected.js';
+import { matches } from '../../values/mutes.js';
+import { type DatacenterEvidence, type Evidence, isPending } from '../evidence.js';
+import { isMaintenanceCheck } from '../maintenance.js';
+import { mergedMembers } from '../merge.js';
+import { type Candidate, isInDns } from '../names/verdict.js';
+import { redeploysIn } from '../redeploys.js';
+import type { ExpectedContainer } from './evidence.js';
+
+/** An instance that is not healthy, or a container that should provide one. */
+export interface Lacking {
+  readonly node: string;
+  readonly container?: ExpectedContainer & { readonly host: string };
+  readonly isInMaintenance: boolean;
+  readonly isBeingChanged: boolean;
+}
+
+export interface Tally {
+  readonly datacenter: string;
+  readonly healthy: number;
+  readonly lacking: readonly Lacking[];
+  /** The nodes whose agents a running change has stopped, and of which nothing else says whether they have an instance. */
+  readonly restarting: number;
+  readonly isRedeploying: boolean;
+  /** The hosts that may run it as an unlabeled container, and whose containers are not known. */
+  readonly unread: readonly { readonly host: string; readonly isPending: boolean }[];
+}
+
+/** These stop neither an agent nor Docker. */
+const HARMLESS: readonly WorkSummary['operation'][] = [
+  'images',
+  'token',
+  'keys',
+  'consul',
+  'leadership',
+  'unknown',
+];
+
+/** Returns the nodes that a running change concerns. Its scope, if it has one, lists nodes, hosts or a datacenter. */
+const nodesBeingChanged = oncePer(({ datacenters, survey }: Evidence): ReadonlySet<string> => {
+  const nodes = datacenters.flatMap(({ name: datacenter, planned }) =>
+    (planned ?? []).map((node) => ({ ...node, datacenter })),
+  );
+  const nodeOn = new Map(nodes.map(({ host, name }) => [host, name]));
+  const records = survey.hosts.map(({ host, health, work }) => ({
+    host,
+    node: nodeOn.get(host),
+    work: (work ? visibleIn(work) : visibleIn(health)?.work) ?? [],
+  }));
+  const servers = new Set(nodes.flatMap(({ role, host }) => (role === 'server' ? host : [])));
+  const scopes = openAmong(credibleCopies(records, servers))
+    .filter(({ state, operation }) => state !== 'stopped' && !HARMLESS.includes(operation))
+    .map(({ scope }) => scope?.split(','));
+  const isChanged = ({ name, host, datacenter }: (typeof nodes)[number]): boolean =>
+    scopes.some(
+      (scope) => scope === undefined || [name, host, datacenter].some((one) => scope.includes(one)),
+    );
+  return new Set(nodes.filter(isChanged).map(({ name }) => name));
+});
+
+const nodesInMaintenance = oncePer(
+  ({ checks }: DatacenterEvidence): ReadonlySet<string> =>
+    new Set(
+      visibleIn(checks)?.flatMap(({ id, node, serviceId }) =>
+        serviceId === '' && isMaintenanceCheck(id) ? node : [],
+      ),
+    ),
+);
+
+const livingNodes = oncePer(
+  (seen: DatacenterEvidence): ReadonlySet<string> =>
+    new Set(mergedMembers(seen)?.flatMap(({ name, status }) => (status === 'alive' ? name : []))),
+);
+
+const hostsByName = oncePer(({ hosts, survey }: Evidence) => ({
+  listed: new Map(hosts.map(({ name, container }) => [name, container])),
+  started: new Map(survey.hosts.map(({ host, startedInstances }) => [host, startedInstances])),
+}));
+
+/** Returns what each node of the document shows of a service, apart from the catalog. */
+function nodesOf(evidence: Evidence, { planned }: DatacenterEvidence, service: string) {
+  const { listed, started } = hostsByName(evidence);
+  return (planned ?? []).map(({ name: node, host, services: ids = [] }) => {
+    const reading = listed.get(host);
+    const containers = ((reading && visibleIn(reading))?.expected ?? [])
+      .filter((one) => matches(service, one.service))
+      .map((one) => ({ ...one, host }));
+    const providesService =
+      containers.some(({ isLabeled }) => isLabeled) ||
+      ids.some((id) => matches(service, id)) ||
+      (started.get(host) ?? []).some((one) => matches(service, one.service));
+    return { node, host, reading, containers, providesService };
+  });
+}
+
+/** @param registered the instances of the service, whatever their tags */
+export function tallyOf(
+  { service, tag }: ExpectedService,
+  registered: readonly Candidate[],
+  evidence: Evidence,
+  seen: DatacenterEvidence,
+): Tally {
+  const [changed, paused, living] = [
+    nodesBeingChanged(evidence),
+    nodesInMaintenance(seen),
+    livingNodes(seen),
+  ];
+  const nodes = nodesOf(evidence, seen, service);
+  const lackingOn = (node: string, container?: Lacking['container']): Lacking => ({
+    node,
+    ...(container && { container }),
+    isInMaintenance: paused.has(node),
+    isBeingChanged: changed.has(node),
+  });
+  const isService = tag !== undefined || registered.length > 0 || nodes.some((one) => one.providesService);
+  const hasInstance = new Set(registered.map(({ node }) => node));
+  const unlisted = nodes.filter(({ node }) => !hasInstance.has(node));
+  const isRestarting = ({ node, containers, providesService }: (typeof nodes)[number]): boolean =>
+    changed.has(node) && !living.has(node) && containers.length === 0 && !providesService;
+  const common = {
+    datacenter: seen.name,
+    restarting: unlisted.filter(isRestarting).length,
+    isRedeploying: redeploysIn(seen).some((one) => one.phase === 'turn' && matches(service, one.service)),
+  };
+  if (isService) {
+    const own = registered.filter(({ tags }) => tag === undefined || tags.includes(tag.toLowerCase()));
+    const failing = own
+      .filter((one) => !isInDns(one))
+      .map(({ node, standing }) => ({
+        ...lackingOn(node),
+        ...(standing === 'maintenance' && { isInMaintenance: true }),
+      }));
+    const unregistered = unlisted
+      .filter(({ providesService }) => providesService)
+      .flatMap(({ node, containers }) => {
+        const labeled = containers.filter(({ isLabeled }) => isLabeled);
+        return labeled.length === 0 ? lackingOn(node) : labeled.map((one) => lackingOn(node, one));
+      });
+    return {
+      ...common,
+      healthy: own.filter(isInDns).length,
+      lacking: [...failing, ...unregistered],
+      unread: [],
+    };
+  }
+  const workers = nodes.flatMap(({ node, containers }) =>
+    containers.map((one) => ({ node, container: one })),
+  );
+  const idle = workers.filter(({ container }) => container.state !== 'running');
+  return {
+    ...common,
+    healthy: workers.length - idle.length,
+    lacking: idle.map(({ node, container }) => lackingOn(node, container)),
+    // A host that neither this computer nor Consul reaches is down, with its containers.
+    unread: nodes.flatMap(({ node, host, reading }) =>
+      reading?.state === 'unavailable' && living.has(node) ? { host, isPending: isPending(reading) } : [],
+    ),
+  };
+}

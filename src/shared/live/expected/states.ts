@@ -1,0 +1,26 @@
+/** The states of all entries of `expect`. Pure. */
+import { oncePer } from '../../memo.js';
+import { type Evidence, isPending } from '../evidence.js';
+import { expectedIn } from '../names/index.js';
+import type { SiteVisit } from './evidence.js';
+import type { ExpectedState, SiteState } from './types.js';
+
+/** Silence says nothing about a site while this computer may be offline. */
+function stateOfSilence({ hosts, address }: Evidence): SiteState['state'] {
+  const contacts = address === undefined ? hosts.map(({ login }) => login) : [address.agent];
+  const isReached = (contact: (typeof contacts)[number]): boolean =>
+    contact.state !== 'unavailable' || contact.gap.cause === 'denied' || contact.gap.answer !== undefined;
+  if (contacts.some(isReached)) return 'down';
+  return contacts.some(isPending) ? 'pending' : 'unknown';
+}
+
+export function stateOfSite({ outcome }: SiteVisit, evidence: Evidence): SiteState['state'] {
+  if (outcome === 'silent') return stateOfSilence(evidence);
+  return ({ pending: 'pending', up: 'up', failed: 'down', barred: 'unknown' } as const)[outcome];
+}
+
+/** Returns the addresses, and then the services. */
+export const expectedStates = oncePer((evidence: Evidence): ExpectedState[] => [
+  ...(evidence.sites ?? []).map((visit) => ({ address: visit.url, state: stateOfSite(visit, evidence) })),
+  ...expectedIn(evidence).map(({ entry, state, healthy }) => ({ ...entry, state, healthy })),
+]);
