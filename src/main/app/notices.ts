@@ -1,7 +1,7 @@
 /** Decides the content and timing of notifications: one per cluster at a time, with all changes since the last one. */
 import { cleaned } from '../../shared/clean.js';
 import { type Alert, keyOf } from '../../shared/live/alerts.js';
-import { qualifiedHealth } from '../../shared/live/application-health.js';
+import { afterExpected, healthyTitle, qualifiedHealth } from '../../shared/live/application-health.js';
 import type { KnownCluster } from '../../shared/live/cluster-summary.js';
 import { foldedByName } from '../../shared/live/names/fold.js';
 import type { LiveProblem } from '../../shared/live/types.js';
@@ -35,13 +35,15 @@ const merged = (first: Alert, next: Alert): Alert => ({
 /** Returns the state for the title. An alert also counts the checks of applications, which do not make the cluster itself unhealthy. */
 function stateText({ healthy, unknown }: Alert, summary: KnownCluster['summary']): Text {
   const qualified = qualifiedHealth(summary?.applications);
-  if (healthy) return qualified ?? msg`healthy`;
-  if (unknown === true) return msg`health unknown`;
-  return summary?.healthy === true ? (qualified ?? msg`healthy, with warnings`) : msg`unhealthy`;
+  const expected = summary?.applications.expected;
+  if (healthy) return qualified ?? healthyTitle(expected);
+  if (unknown === true) return afterExpected(expected, msg`health unknown`);
+  if (summary?.healthy !== true) return afterExpected(expected, msg`unhealthy`);
+  return qualified ?? msg`${healthyTitle(expected)}, with warnings`;
 }
 
 const urgencyOf = ({ code, severity }: LiveProblem): number =>
-  code === 'name-down' ? 2 : Number(severity === 'error');
+  code === 'name-down' || code === 'site-down' ? 2 : Number(severity === 'error');
 
 export class Notices {
   readonly #waiting = new Map<

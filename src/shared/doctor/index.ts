@@ -1,5 +1,6 @@
 /** Finds the causes of a cluster's problems in its evidence. Pure. */
 
+import { expectedStates } from '../live/expected/states.js';
 import { knownVerdicts } from '../live/names/index.js';
 import { isVerdict } from '../live/problems.js';
 import { DATA_FIRST, isAboutData, unsafeActions } from '../live/server-sets.js';
@@ -146,6 +147,7 @@ export function evaluate(evidence: InspectedEvidence, mutes: readonly Mute[] = [
     asOf: new Date(c.at).toISOString(),
     health: faults.length === 0 ? 'healthy' : isUnknown ? 'unknown' : 'faulty',
     ...(evidence.address !== undefined && { apiOnly: true }),
+    ...(expectedStates(start.evidence).length > 0 && { expected: expectedStates(start.evidence) }),
     findings: hide(findings),
     notes: hide(all.filter((one) => one.severity === 'note')),
     muted:

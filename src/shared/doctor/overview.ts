@@ -69,8 +69,9 @@ function remediesFor(down: readonly [Down, ...Down[]], { code }: LiveProblem): r
 
 function rowOf(first: LiveProblem, others: readonly LiveProblem[]): ProblemRow {
   const rule = REMEDIES[first.code];
-  // The row of a verdict is always a warning, and the notes of applications stay notes.
-  const isWarning = isVerdict(first) || (sparesConsul(first) && first.severity === 'error');
+  // Unless it is expected, the row of a verdict is a warning. The notes of applications stay notes.
+  const isOutage = first.expected && first.code !== 'expected-unknown';
+  const isWarning = !isOutage && (isVerdict(first) || (sparesConsul(first) && first.severity === 'error'));
   return {
     key: `${keyOf(first)}${JSON.stringify(first.message)}`,
     code: first.code,

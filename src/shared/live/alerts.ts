@@ -27,7 +27,16 @@ export interface Alert {
 }
 
 /** Returns a problem's identity. It excludes the message, whose figures change while the problem persists. */
-export const keyOf = ({ code, datacenter, node, host, service, tags = [], container }: LiveProblem): string =>
+export const keyOf = ({
+  code,
+  datacenter,
+  node,
+  host,
+  address,
+  service = address,
+  tags = [],
+  container,
+}: LiveProblem): string =>
   JSON.stringify([code, datacenter, node, host, service, ...tags, ...(container ? [container.name] : [])]);
 
 /** Returns whether one of the problems is an error. */

@@ -14,16 +14,19 @@ import { NameMemory } from '../../../shared/live/names/memory.js';
 import { nameTags } from '../../../shared/live/names/verdict.js';
 import { NewChecks } from '../../../shared/live/new-checks.js';
 import { lastSaved } from '../../../shared/live/rules/backups.js';
+import { servesAgain } from '../../../shared/live/rules/expected.js';
 import { gapsOver } from '../../../shared/live/rules/index.js';
 import { goneNote } from '../../../shared/live/rules/names.js';
 import { liveStateSteps } from '../../../shared/live/state.js';
 import type { LiveEvent, LiveProblem, LiveState } from '../../../shared/live/types.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import { expectedServices } from '../../../shared/values/expected.js';
 import { saysTokenIsUnknown } from '../../consul/refusals.js';
 import { type AccessContext, type AgentRoute, openCluster } from '../../engine/access/index.js';
 import { observe } from '../../engine/observe/index.js';
 import { HostLink, REFUSALS } from '../../engine/observe/link.js';
+import { SiteWatch } from '../../engine/observe/sites.js';
 import type { HostConnector, HostLease } from '../../host/types.js';
 import { inSteps, letOthersRun, pause } from '../../lib/wait.js';
 import { REST_PER_HOST_MS } from './survey.js';
@@ -41,7 +44,8 @@ export function fullCheckMs(topology: Topology, healthy: boolean): number {
   const { registerContainers, hosts } = topology;
   if (hosts.length === 0) return FULL_CHECK_MS.withoutLogins;
   if (!healthy) return FULL_CHECK_MS.unhealthy;
-  if (registerContainers === undefined && allNodes(topology).every(({ node }) => node.role === 'server'))
+  const watchesContainers = registerContainers !== undefined || expectedServices(topology.expect).length > 0;
+  if (!watchesContainers && allNodes(topology).every(({ node }) => node.role === 'server'))
     return FULL_CHECK_MS.healthy;
   const rest = 4 * hosts.length * REST_PER_HOST_MS;
   return Math.min(FULL_CHECK_MS.healthy, Math.max(FULL_CHECK_MS.unhealthy, rest));
@@ -52,8 +56,8 @@ export interface BackgroundWatchOptions {
   readonly alerts?: Alerts;
   /** What an earlier watch remembers of names. */
   readonly names?: NameMemory;
-  /** Returns the current mutes; default: those of the document. */
-  readonly readMutes?: () => Promise<Topology['mute']>;
+  /** Returns the current document, of which only `mute` and `expect` count; default: the one given. */
+  readonly readDocument?: () => Promise<Topology>;
   /** Called with the events of the names that have gone. */
   readonly onGone?: (events: readonly LiveEvent[]) => void;
   /** Called after each full check of the hosts. */
@@ -170,7 +174,7 @@ export async function watchAlerts(
   {
     alerts = new Alerts(),
     names = new NameMemory(),
-    readMutes,
+    readDocument,
     onGone,
     onSummary,
   }: BackgroundWatchOptions = {},
@@ -191,19 +195,27 @@ export async function watchAlerts(
     (routes) => new Heartbeat(routes, connector, servers.size > 1, mayHaveAcls),
   );
   const newChecks = new NewChecks();
+  const sites = new SiteWatch(signal);
   let last = { heartbeat: '', at: Number.NEGATIVE_INFINITY, holdsMs: 0 };
   try {
     for (; ; await pause(HEARTBEAT_MS, context)) {
-      const mutes = readMutes ? await readMutes() : topology.mute;
-      const heartbeat = JSON.stringify([mutes, await Promise.all(heartbeats.map((one) => one.take(signal)))]);
+      const { mute = [], expect = [] } = (await readDocument?.()) ?? topology;
+      const heartbeat = JSON.stringify([
+        mute,
+        expect,
+        sites.visits,
+        await Promise.all(heartbeats.map((one) => one.take(signal))),
+      ]);
       const hasCause = heartbeat !== last.heartbeat || alerts.unsettled || newChecks.waiting;
       if (performance.now() - last.at < (hasCause ? topology.hosts.length * REST_PER_HOST_MS : last.holdsMs))
         continue;
-      const current = { ...access, topology: { ...topology, mute: mutes ?? [] } };
+      const current = { ...access, topology: { ...topology, mute, expect } };
       const observed = await observe(current, { remembered: names.followed });
+      // Only now, because that reading fails if the user declines the document's connection.
+      await sites.follow(expect);
       // Ends the watch after an interruption, when hosts appear unreachable. It also lets the window's input through.
       await letOthersRun(context);
-      const remembered = names.next(observed, Date.now());
+      const remembered = names.next({ ...observed, sites: sites.visits }, Date.now());
       onGone?.(remembered.events);
       const evidence = newChecks.without(remembered.evidence, performance.now(), alerts.reported);
       isUnreachable = failureOf(evidence.address?.agent ?? PENDING)?.code === 'host-unreachable';
@@ -211,17 +223,18 @@ export async function watchAlerts(
       last = {
         heartbeat,
         at: performance.now(),
-        holdsMs: fullCheckMs(topology, !hasError(liveState.problems)),
+        holdsMs: fullCheckMs(current.topology, !hasError(liveState.problems)),
       };
       await letOthersRun(context);
       const alert = alerts.next(liveState, last.at, gapsOver(evidence, liveState.datacenters), {
         gone: remembered.events.map((event) => goneNote(event, evidence.datacenters.length > 1)),
-        answers: (one) => names.answers(one),
+        answers: (one) => servesAgain(evidence, one) || names.answers(one),
       });
       onSummary?.(summariseCluster(liveState, lastSaved(evidence.survey)), liveState, evidence);
       if (alert !== null) onAlert(alert, liveState.problems);
     }
   } finally {
+    await sites.follow([]);
     for (const heartbeat of heartbeats) heartbeat.close();
   }
 }
