@@ -139,7 +139,7 @@ it('opens, watches and backs up the cluster while an application writes', async 
   onTestFinished(close);
   onTestFinished(watch.stop);
   await expect.poll(() => state()?.datacenters[0]?.quorum, SOON).toMatchObject({ voters: 3, alive: 3 });
-  await expect.poll(watch.output, SOON).toContain(': healthy');
+  await expect.poll(watch.output, SOON).toContain(': Consul is healthy');
   await expect.poll(() => Object.keys(state()?.connection?.unavailable ?? {}), SOON).toEqual(['metrics']);
   expect(await cli(['snapshot', 'save', file, '--out', archive])).toMatchObject({ code: 0 });
 

@@ -58,7 +58,7 @@ describe('the lifecycle of a cluster in the app', () => {
     canvas,
   }) => {
     await main.show('Topology');
-    await main.health.filter({ hasText: /Healthy · leader docker/ }).waitFor({ timeout: 30_000 });
+    await main.health.filter({ hasText: /^Consul is healthy/ }).waitFor({ timeout: 30_000 });
     for (const name of ['node1', 'node2', 'node3'])
       await canvas
         .status(name)

@@ -7,11 +7,11 @@ import { custom } from './setting-kinds.js';
 import { show } from './text.js';
 import { refuse, text } from './text-shape.js';
 
-export const MAX_ADDRESSES = 20;
+const MAX_ADDRESSES = 20;
 const MAX_ENTRIES = 1000;
 
 /** Messages never repeat the address, which may contain a password. */
-const siteAddress: Rule = (value) => {
+export const siteAddress: Rule = (value) => {
   if (/^[^/]*(\/\/)?[^/?#]*@/.test(value))
     return { code: SECRET_VALUE, message: msg`must not contain a user or a password` };
   return /^https?:\/\/[^\s/\\][^\s\\]*$/i.test(value) && URL.canParse(value)
@@ -32,8 +32,6 @@ const tagName: Rule = (tag) =>
     ? undefined
     : { code: 'expect-invalid', message: msg`"${show(tag)}" is not a DNS label, so it cannot be expected` };
 
-export const expectedAddress = text(siteAddress, 2048);
-
 export const expectedService = z.strictObject({
   service: text(serviceName).describe('A service, or an unlabeled container.'),
   tag: text(tagName).exactOptional().describe('Count only instances with this tag.'),
@@ -43,10 +41,16 @@ export const expectedService = z.strictObject({
     .describe('Count only instances in this datacenter.'),
 });
 
+/** A number is refused as an address, which says what an entry looks like. */
+const entry = z.preprocess(
+  (written) => (typeof written === 'object' ? written : String(written)),
+  z.union([text(siteAddress, 2048), expectedService]),
+);
+
 export const expectSetting = custom({
   onChange: 'none',
   schema: z
-    .array(z.union([expectedAddress, expectedService]))
+    .array(entry)
     .max(MAX_ENTRIES)
     .superRefine((entries, context) => {
       if (expectedAddresses(entries).length > MAX_ADDRESSES)

@@ -227,6 +227,13 @@ const EMPTY: Readonly<Record<string, Message>> = {
 
 const INVALID = msg`is not valid here`;
 
+/** Of a union that refuses a mapping, returns the errors inside that mapping. */
+function withinUnion(issue: z.core.$ZodIssue): z.core.$ZodIssue[] {
+  const inner =
+    issue.code === 'invalid_union' && issue.errors.find((all) => all.some(({ path }) => path.length > 0));
+  return inner ? inner.map((one) => ({ ...one, path: [...issue.path, ...one.path] })) : [issue];
+}
+
 /** Reports schema errors as findings. Returns the document if there are none, else undefined. */
 export function checkShape<Written>(
   schema: z.ZodType<Written>,
@@ -235,7 +242,7 @@ export function checkShape<Written>(
 ): Written | undefined {
   const result = schema.safeParse(value);
   if (result.success) return result.data;
-  for (const issue of result.error.issues) {
+  for (const issue of result.error.issues.flatMap(withinUnion)) {
     const path = issue.path.map((s) => (typeof s === 'number' ? s : String(s)));
     const given = writtenAt(value, path);
     if (issue.code === 'unrecognized_keys') {

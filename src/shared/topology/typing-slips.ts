@@ -28,6 +28,11 @@ function accepted(value: unknown, schema: unknown): unknown {
   if (schema instanceof z.ZodOptional || schema instanceof z.ZodExactOptional)
     return accepted(value, schema.unwrap());
   if (schema instanceof z.ZodPipe) return accepted(accepted(value, schema.in), schema.out);
+  if (schema instanceof z.ZodUnion && isFields(value))
+    return accepted(
+      value,
+      schema.options.find((option) => option instanceof z.ZodObject),
+    );
   if (typeof value === 'string') return respelled(value, schema);
   if (Array.isArray(value))
     return schema instanceof z.ZodArray ? value.map((item) => accepted(item, schema.element)) : value;

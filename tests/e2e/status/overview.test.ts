@@ -49,7 +49,7 @@ afterAll(async () => {
 });
 
 it('opens with the last known state and its age, without connecting', async () => {
-  expect(await overview.health.textContent()).toBe('Healthy when last seen');
+  expect(await overview.health.textContent()).toBe('Consul was healthy when last seen');
   expect(await main.health.textContent()).toBe('not connected · last seen 3 hours ago');
   expect(await overview.node('node1').textContent()).toContain('Leader');
   expect(await overview.button('Restart Consul on docker01').count()).toBe(0);

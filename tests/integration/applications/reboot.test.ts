@@ -83,6 +83,8 @@ more.describe('a service on two hosts', { timeout: LONG_MS }, () => {
   it('loses no request to the guide’s reboots, and maintenance outlasts them', async () => {
     const slow = ['--node', 'node2', '--service', 'slow', '--yes'];
     await raftyard('maintenance', ...slow, '--on');
+    await expect(rebootInTurn(computer, ['docker01'])).rejects.toThrow('Add expect to the document.');
+    computer.write({ ...topology, expect: [{ service: 'web', instances: 2 }] });
     await losesNothing(() => rebootInTurn(computer, ['docker01', 'docker02']));
     await losesNothing(() => rebootInTurn(computer, ['docker03']), 'docker01');
     expect(await inDns('slow')()).toBe(0);

@@ -101,7 +101,7 @@ it('connects with the variables of Consul’s CLI alone', async () => {
   expect(await raftyard('import', '--out', file, '--force')).toMatchObject({ code: 0, stderr: '' });
   expect(readFileSync(file, 'utf8')).not.toContain(management);
   const { code, stdout } = await cli(['status', file]);
-  expect(stdout).toMatch(/^dc1@127.0.0.1:\d+: healthy.*node1 +server +\S+ +alive +voter +leader/s);
+  expect(stdout).toMatch(/^dc1@127.0.0.1:\d+: Consul is healthy.*node1 +server +\S+ +alive +voter +leader/s);
   expect([code, stdout]).toEqual([0, expect.stringMatching(/^Not checked: .* \(see --verbose\)$/m)]);
   expect((await cli(['lookup', file, 'web'])).stdout).toMatch(/DNS is unavailable.*✓ external +web/s);
   expect((await cli(['lookup', file, 'web', '--min-healthy', '1'])).code).toBe(0);
@@ -218,9 +218,11 @@ it('keeps watching while the token’s file is empty, and reports when health is
   const [, tokenFile = ''] = /token: "?file:([^"\n]+)/.exec(readFileSync(file, 'utf8')) ?? [];
   const watch = started('watch', file);
   onTestFinished(watch.stop);
-  await expect.poll(watch.output, SOON).toMatch(/: healthy/);
+  await expect.poll(watch.output, SOON).toMatch(/: Consul is healthy/);
   writeFileSync(tokenFile, '');
   await expect.poll(watch.output, SOON).toMatch(/: health unknown/);
   writeFileSync(tokenFile, management);
-  await expect.poll(watch.output, SOON).toMatch(/: health unknown.*: healthy.*resolved: the state/s);
+  await expect
+    .poll(watch.output, SOON)
+    .toMatch(/: health unknown.*: Consul is healthy.*resolved: the state/s);
 });

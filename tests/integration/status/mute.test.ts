@@ -191,7 +191,7 @@ more.it(
 it('remembers a recovery while it watches', async () => {
   const watch = started('watch', file);
   onTestFinished(watch.stop);
-  await expect.poll(watch.output, SOON).toContain(': healthy');
+  await expect.poll(watch.output, SOON).toContain(': Consul is healthy');
   await register('minecraft', 'minecraft', 'passing');
   await expect.poll(watch.output, SOON).toContain('passes its check again');
   await register('minecraft', 'minecraft', 'critical');

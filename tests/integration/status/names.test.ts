@@ -164,7 +164,7 @@ more.it('keeps a name down that Consul has reaped, until it answers', async () =
   const { state, close } = opened(file);
   onTestFinished(watch.stop);
   onTestFinished(close);
-  await expect.poll(watch.output, SOON).toContain(': healthy');
+  await expect.poll(watch.output, SOON).toContain(': Consul is healthy');
   await consul.http('PUT', 'agent/check/fail/service:web');
   await expect.poll(() => state()?.problems.some(({ reaped }) => reaped), { timeout: 150_000 }).toBe(true);
   await expect.poll(watch.output, SOON).toContain('and then left the catalog');

@@ -55,7 +55,7 @@ const worker: LiveProblem = {
 };
 
 it.each<[string, LiveProblem[]]>([
-  ['shop: healthy, with warnings', [critical]],
+  ['shop: Consul is healthy, with warnings', [critical]],
   ['shop: 1 container failed · Consul is healthy', [critical, worker]],
   ['shop: unhealthy', [critical, failed('node2')]],
 ])('has the title %j, while the alert for scripts is not healthy', (expected, problems) => {

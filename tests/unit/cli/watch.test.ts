@@ -42,7 +42,7 @@ describe.skipIf(process.platform === 'win32')('raftyard watch', () => {
     expect(code).toBe(1);
     expect(readFileSync(join(folder, 'json'), 'utf8')).toBe(stdout);
     expect(readFileSync(join(folder, 'words'), 'utf8')).toBe(
-      `true well: healthy\nfalse ill: unhealthy\n  problem: ${HOSTILE} has failed\n    Try: raftyard logs ${files[1]}\n`,
+      `true well: Consul is healthy\nfalse ill: unhealthy\n  problem: ${HOSTILE} has failed\n    Try: raftyard logs ${files[1]}\n`,
     );
     expect(existsSync(join(folder, 'run'))).toBe(false);
   });
@@ -53,6 +53,6 @@ describe.skipIf(process.platform === 'win32')('raftyard watch', () => {
     await expect.poll(() => io.errors.join('').match(/exit code 3/g)?.length, { timeout: 60_000 }).toBe(2);
     io.interrupt();
     expect(await ran).toMatchObject({ code: 130, stdout: expect.stringContaining('ill: unhealthy') });
-    expect(io.out.join('')).toContain('well: healthy\n  Not checked: disks (see --verbose)\n');
+    expect(io.out.join('')).toContain('well: Consul is healthy\n  Not checked: disks (see --verbose)\n');
   });
 });

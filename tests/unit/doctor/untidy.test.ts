@@ -40,7 +40,7 @@ it.each(Object.keys(REPORTS))(
       Boolean,
     );
     expect(headline).toContain(
-      name.endsWith('/address') ? ': no fault is visible through the API' : ': healthy',
+      name.endsWith('/address') ? ': no fault is visible through the API' : ': Consul is healthy',
     );
     expect(notes.join()).not.toContain('could not start');
     expect(notes.length).toBeLessThanOrEqual(5);

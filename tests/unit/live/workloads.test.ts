@@ -143,7 +143,7 @@ it('knows a crashed worker without a listing, and gives the status only a note',
 
 it('names a crashed worker in the title of the status', () => {
   const titleOf = (state: LiveState) => statusLines(statusOf(state), styleIn('en', false))[0];
-  expect(titleOf(QUIET)).toMatch(/: healthy$/);
+  expect(titleOf(QUIET)).toMatch(/: Consul is healthy$/);
   expect(titleOf(WORKER_CRASHED)).toMatch(/: 1 container failed · Consul is healthy$/);
 });
 

@@ -3,7 +3,7 @@ import { lastHealth } from '../../../src/renderer/ui/last-known.js';
 import { english } from '../../../src/shared/text/index.js';
 
 it.each([
-  ['healthy', 2, 'Healthy when last seen'],
+  ['healthy', 2, 'Consul was healthy when last seen'],
   ['healthy', 3, 'Services down when last seen'],
   ['no-leader', 3, 'No leader when last seen'],
 ] as const)('describes a %s cluster with %i of 3 failing instances', (health, failing, text) => {
@@ -20,7 +20,7 @@ it.each([
 });
 
 it.each([
-  [{}, 'Healthy when last seen'],
+  [{}, 'Consul was healthy when last seen'],
   [{ failedContainers: 3 }, '3 containers failed when last seen'],
   [{ isPartlyUnread: true }, 'Containers not read when last seen'],
 ])('describes a healthy cluster whose applications had %j', (found, text) => {

@@ -55,16 +55,16 @@ export class SiteWatch {
       const followed: Followed = { ending: new AbortController(), visit: pendingVisit(address) };
       this.#followed.set(address, followed);
       followed.first = new Promise((asked) => {
-        // It ends only when it is canceled.
-        this.#keepAsking(address, followed, asked).catch(() => asked());
+        // Only its cancellation ends it.
+        this.#keepAsking(address, followed, asked).then(asked, () => asked());
       });
     }
     await Promise.all([...this.#followed.values()].map(({ first }) => first));
   }
 
-  async #keepAsking(address: string, followed: Followed, asked: () => void): Promise<never> {
+  async #keepAsking(address: string, followed: Followed, asked: () => void): Promise<void> {
     const signal = AbortSignal.any([this.signal, followed.ending.signal]);
-    for (let wasUp = false; ; ) {
+    for (let wasUp = false; !signal.aborted; ) {
       const began = performance.now();
       const latest = await this.request(address, signal);
       signal.throwIfAborted();

@@ -33,12 +33,10 @@ it('never reports a cluster with an error as healthy', () => {
   const after = (...found: readonly LiveProblem[]): string =>
     sayOf({ liveState: liveStateOf(withFound(healthy(), found)), watching: true, hostPresence: 'present' });
   const place = { datacenter: 'dc1', node: 'node3' };
-  expect(after()).toBe(english(msg`Healthy · leader ${'node1'}`));
-  expect(after(problem('disk-filling', place, msg`full`))).toBe(english(msg`Healthy · leader ${'node1'}`));
+  expect(after()).toBe('Consul is healthy');
+  expect(after(problem('disk-filling', place, msg`full`))).toBe('Consul is healthy');
   for (const code of ['check-critical', 'service-missing'] as const)
-    expect(after(problem(code, { ...place, service: 'web' }, msg`web`))).toBe(
-      english(msg`Healthy · leader ${'node1'}`),
-    );
+    expect(after(problem(code, { ...place, service: 'web' }, msg`web`))).toBe('Consul is healthy');
   expect(after(problem('returned', place, msg`back`))).toBe('node3 has a problem');
   expect(after(problem('certificate-expired', place, msg`old`))).toBe('A certificate has expired');
 });
@@ -67,7 +65,7 @@ it('counts the services without a healthy instance beside a healthy cluster', ()
   };
   expect(after(...failing('cart', ['node1']))).toMatchObject({
     tone: 'good',
-    text: 'Healthy · leader node1',
+    text: 'Consul is healthy',
   });
   const one = { tone: 'warn', text: '1 service down · Consul is healthy' };
   expect(after(...failing('cart'))).toMatchObject(one);
@@ -110,7 +108,7 @@ describe('crashed containers', () => {
     expect([undefined, failed('timeout'), complete([])].map(after)).toEqual([
       'connecting…',
       'Containers not read · Consul is healthy',
-      'Healthy · leader node1',
+      'Consul is healthy',
     ]);
   });
 

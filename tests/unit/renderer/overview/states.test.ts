@@ -81,7 +81,7 @@ it('calls a cluster healthy if only SSH to its leader fails', () => {
     withHost(seen, 'node1', { login: failed('refused'), container: failed('refused') }),
   );
   expect(healthOf({ liveState, watching: true, hostPresence: 'present' }, english, String).text).toBe(
-    'Healthy · cannot reach host-node1 over SSH',
+    'Consul is healthy · cannot reach host-node1 over SSH',
   );
   expect(nodeOutlines(liveState.datacenters)[0]?.state).toBe('leader');
 });

@@ -1,0 +1,283 @@
+/** Expected services and addresses in `status`, the headline and a watcher. */
+import { describe, expect, it } from 'vitest';
+import { styleIn } from '../../../src/main/cli/print/style.js';
+import { statusLines } from '../../../src/main/features/status/cli/print.js';
+import { healthOf } from '../../../src/renderer/ui/health.js';
+import { runningNow } from '../../../src/shared/capabilities/registrar/live/running-now.js';
+import { type Evidence, PENDING } from '../../../src/shared/live/evidence.js';
+import type { ExpectedContainer, SiteVisit } from '../../../src/shared/live/expected/evidence.js';
+import { Alerts, type ObservedCheck, statusOf } from '../../../src/shared/live/index.js';
+import { servesAgain } from '../../../src/shared/live/rules/expected.js';
+import { gapsOver } from '../../../src/shared/live/rules/index.js';
+import { complete } from '../../../src/shared/reading.js';
+import { unmetIn } from '../../../src/shared/settled/unmet.js';
+import { english, msg } from '../../../src/shared/text/index.js';
+import { claimId } from '../../../src/shared/values/claims.js';
+import type { ExpectedService } from '../../../src/shared/values/expected.js';
+import {
+  failed,
+  healthy,
+  hostSurvey,
+  liveStateOf,
+  member,
+  NAMES,
+  onAllServers,
+  withHost,
+  withMemberList,
+  withReadings,
+  withSurvey,
+} from './fixture.js';
+
+type Change = (seen: Evidence) => Evidence;
+
+const check = (node: string, more: Partial<ObservedCheck> = {}): ObservedCheck => ({
+  node,
+  id: 'c',
+  name: 'c',
+  status: 'critical',
+  output: 'no',
+  service: 'web',
+  serviceId: 'web',
+  ...more,
+});
+const paused = (node: string) => check(node, { id: '_service_maintenance:web' });
+const nodePaused = (node: string) => check(node, { id: '_node_maintenance', service: '', serviceId: '' });
+const turn = (node: string) =>
+  check(node, { status: 'passing', output: 'turn', serviceId: claimId('0'.repeat(16), 1) });
+
+/** Registers `web` on these nodes; the first has the tag `main`. */
+const web =
+  (nodes: readonly string[], ...checks: ObservedCheck[]): Change =>
+  (seen) =>
+    withReadings(seen, {
+      checks: complete(checks),
+      instances: complete(
+        nodes.map((node) => {
+          const tags = node === 'node1' ? ['main'] : [];
+          return { service: 'web', id: 'web', node, address: '192.0.2.1', port: 80, tags };
+        }),
+      ),
+    });
+
+const container =
+  (node: string, state: ExpectedContainer['state'], isLabeled = false): Change =>
+  (seen) =>
+    withHost(seen, node, {
+      container: complete({
+        state: 'running',
+        expected: [{ service: 'web', name: 'web-1', isLabeled, state }],
+      }),
+    });
+
+const unreadable =
+  (node: string): Change =>
+  (seen) =>
+    withHost(seen, node, { container: failed('timeout') });
+
+const clientIs =
+  (status: 'left' | 'failed'): Change =>
+  (seen) =>
+    onAllServers(seen, (view) =>
+      withMemberList(view, [...NAMES.map((name) => member(name)), member('node4', status)], 1500),
+    );
+
+const restart =
+  (scope: string, state: 'running' | 'locked' | 'stopped' = 'running'): Change =>
+  (seen) => {
+    const work = complete([{ run: 'r', operation: 'restart' as const, who: 'ann', at: '', state, scope }]);
+    return withSurvey(seen, { hosts: [hostSurvey('node1', { work })] });
+  };
+
+const visited =
+  (outcome: SiteVisit['outcome'], url = 'https://shop.example/products'): Change =>
+  (seen) => ({ ...seen, sites: [...(seen.sites ?? []), { url, outcome, message: msg`why` }] });
+
+const online: Change = (seen) => withHost(seen, 'node1', { login: complete(true) });
+const offline: Change = (seen) => ({
+  ...seen,
+  hosts: seen.hosts.map((host) => ({ ...host, login: failed('no route') })),
+});
+
+const expecting = (entry: Partial<ExpectedService> | undefined, ...changes: Change[]): Evidence =>
+  [web([]), ...changes].reduce<Evidence>((seen, change) => change(seen), {
+    ...healthy(),
+    ...(entry && { expects: [{ service: 'web', ...entry }] }),
+  });
+
+const TWO = { instances: 2 };
+const BOTH = ['node1', 'node2'];
+const muted: Change = (seen) => ({ ...seen, mutes: [{ service: 'web', state: 'down' }] });
+const CODES = { down: ['name-down'], degraded: ['too-few-instances'], unknown: ['expected-unknown'] };
+
+it.each<[string, string, Partial<ExpectedService>, ...Change[]]>([
+  ['enough instances', 'up', TWO, web(BOTH)],
+  ['another spelling', 'up', { service: 'WEB', tag: 'Main' }, web(BOTH)],
+  ['an instance that warns', 'up', {}, web(['node1'], check('node1', { status: 'warning' }))],
+  ['no instance', 'down', {}],
+  ['too few instances', 'degraded', TWO, web(['node1'])],
+  ['a muted failure', 'down', {}, web(['node1'], check('node1')), muted],
+  ['a tag without an instance', 'down', { tag: 'main' }, web(['node2'])],
+  ['a redeploy’s turn', 'excused', TWO, web(['node1'], turn('node2'))],
+  ['the turn of the last instance', 'down', {}, web([], turn('node2'))],
+  ['maintenance', 'excused', TWO, web(BOTH, paused('node2'))],
+  ['maintenance of the last instance', 'down', {}, web(['node1'], paused('node1'))],
+  ['maintenance beside a missing instance', 'degraded', { instances: 3 }, web(BOTH, paused('node2'))],
+  ['maintenance of a node without it', 'degraded', TWO, web(['node1'], nodePaused('node3'))],
+  [
+    'a stopped container on a node in maintenance',
+    'excused',
+    TWO,
+    web(['node1'], nodePaused('node3')),
+    container('node3', 'stopped', true),
+  ],
+  ['a restart of its node', 'excused', {}, container('node4', 'running', true), restart('node4')],
+  ['another computer’s restart', 'excused', {}, clientIs('left'), restart('node4', 'locked')],
+  ['a restart of another node', 'down', {}, container('node4', 'stopped', true), restart('node2')],
+  ['an interrupted restart', 'down', {}, container('node4', 'running', true), restart('node4', 'stopped')],
+  ['a change, while it is nowhere', 'down', {}, restart('node4')],
+  ['an unlabeled container', 'up', {}, container('node4', 'running')],
+  ['a stopped one', 'down', {}, container('node4', 'stopped')],
+  ['an unhealthy one', 'down', {}, container('node4', 'unhealthy')],
+  ['one of two', 'degraded', TWO, container('node3', 'running'), container('node4', 'stopped')],
+  ['a labeled container that is not registered', 'down', {}, container('node4', 'running', true)],
+  [
+    'a failing service beside its container',
+    'down',
+    {},
+    web(['node4'], check('node4')),
+    container('node4', 'running'),
+  ],
+  ['a host that cannot be read', 'unknown', {}, unreadable('node4')],
+  ['enough on the other hosts', 'up', {}, unreadable('node4'), container('node3', 'running')],
+  ['a host that is down', 'down', {}, unreadable('node4'), clientIs('failed')],
+  ['a service, whatever the hosts', 'degraded', TWO, web(['node1']), unreadable('node4')],
+  [
+    'a host that is still being read',
+    'pending',
+    {},
+    (seen) => withHost(seen, 'node4', { container: PENDING }),
+  ],
+  ['a datacenter that does not exist', 'unknown', { datacenter: 'dc9' }, web(BOTH)],
+])('judges %s as %s', (_, state, entry, ...changes) => {
+  const { expected, problems } = statusOf(liveStateOf(expecting(entry, ...changes)));
+  expect(expected?.map((one) => one.state)).toEqual([state]);
+  expect(problems.filter((one) => one.expected).map(({ code }) => code)).toEqual(
+    CODES[state as keyof typeof CODES] ?? [],
+  );
+});
+
+it('leaves health unknown if the catalog cannot be read', () => {
+  const seen = withReadings(expecting({}), { instances: failed('timeout') });
+  expect(statusOf(liveStateOf(seen))).toMatchObject({ unknown: true, expected: [{ state: 'unknown' }] });
+});
+
+it('reports a service once, offers no mute for it, and lets no change wait for it', () => {
+  const entries = [
+    { service: 'web', instances: 3 },
+    { service: 'web', tag: 'main' },
+  ];
+  const seen = { ...expecting({}, web(BOTH, check('node1'))), expects: entries };
+  expect(liveStateOf(seen).problems.filter(({ code }) => code !== 'check-critical')).toEqual([
+    expect.objectContaining({ code: 'name-down', tags: ['main'], nodes: ['node1'] }),
+  ]);
+  expect(liveStateOf(seen).problems.flatMap(({ mutes = [] }) => mutes)).toEqual([]);
+  expect(unmetIn(expecting({}, visited('failed')))).toEqual(unmetIn(healthy()));
+});
+
+it.each<[string, string, string, Evidence]>([
+  ['Consul is healthy', 'Consul is healthy', 'good', expecting(undefined)],
+  ['1 of 1 service up', '1 of 1 service up', 'good', expecting(TWO, web(BOTH))],
+  ['shop.example is up · 1 of 1 service', '', 'good', expecting({}, web(BOTH), visited('up'))],
+  ['0 of 1 service up · unhealthy', '0 of 1 service up · Consul is healthy', 'bad', expecting({})],
+  [
+    '0 of 1 service up · unhealthy',
+    '0 of 1 service up · Consul is healthy',
+    'warn',
+    expecting(TWO, web(['node1'])),
+  ],
+  [
+    'shop.example is down · unhealthy',
+    'shop.example is down · Consul is healthy',
+    'bad',
+    expecting(undefined, visited('up', 'https://blog.example'), visited('silent'), online),
+  ],
+  [
+    'shop.example cannot be checked · health unknown',
+    'shop.example cannot be checked · Consul is healthy',
+    'muted',
+    expecting(undefined, visited('barred')),
+  ],
+])('is titled "%s"', (title, headline, tone, seen) => {
+  const liveState = liveStateOf(seen);
+  expect(statusLines(statusOf(liveState), styleIn('en', false))[0]).toBe(`shop: ${title}`);
+  expect(healthOf({ liveState, watching: true, hostPresence: 'present' }, english, String)).toMatchObject({
+    text: headline || title,
+    tone,
+  });
+});
+
+it('takes silence for unknown while this computer reaches no host, but not an error page', () => {
+  const stateOf = (outcome: SiteVisit['outcome']) =>
+    liveStateOf(expecting(undefined, visited(outcome), offline)).expected?.[0]?.state;
+  expect([stateOf('silent'), stateOf('failed')]).toEqual(['unknown', 'down']);
+});
+
+describe('a watcher', () => {
+  /** Returns what it says of each reading, once that has lasted. */
+  function told(...readings: Evidence[]): string[][] {
+    const alerts = new Alerts();
+    return readings.map((seen, index) => {
+      const state = liveStateOf(seen);
+      const names = { gone: [], answers: (one: (typeof state.problems)[number]) => servesAgain(seen, one) };
+      const all = [0, 6000].map((ms) =>
+        alerts.next(state, index * 60_000 + ms, gapsOver(seen, state.datacenters), names),
+      );
+      return (['began', 'ended', 'withdrawn'] as const)
+        .flatMap((kind) =>
+          all
+            .flatMap((alert) => alert?.[kind] ?? [])
+            .flatMap((one) => (one.expected ? `${kind} ${english(one.message)}` : [])),
+        )
+        .sort();
+    });
+  }
+
+  it('keeps an outage while it cannot be seen, and resolves it when the container runs', () => {
+    const down = 'service web is down: container web-1 on host-node4 is not running';
+    const unknown = 'web cannot be checked: the containers of host-node4 cannot be read';
+    expect(
+      told(
+        expecting({}, container('node4', 'stopped')),
+        expecting({}, container('node4', 'stopped'), restart('node4')),
+        expecting({}, unreadable('node4')),
+        expecting({}, container('node4', 'running')),
+      ),
+    ).toEqual([[`began ${down}`], [], [`began ${unknown}`], [`ended ${down}`, `ended ${unknown}`]]);
+  });
+
+  it('reports each address, and does not take a 429 for a repair', () => {
+    const sites = (a: SiteVisit['outcome'], b: SiteVisit['outcome']) =>
+      expecting(undefined, visited(a, 'https://a.example'), visited(b, 'https://b.example'));
+    expect(told(sites('failed', 'up'), sites('barred', 'failed'))).toEqual([
+      ['began https://a.example is down: why'],
+      ['began https://a.example cannot be checked: why', 'began https://b.example is down: why'],
+    ]);
+  });
+});
+
+it('proposes the healthy instances and the running workers', () => {
+  const { services } = liveStateOf(expecting(undefined, web(NAMES, check('node3'))));
+  const worker = { worker: true, state: 'running' } as const;
+  const mail = { ...worker, project: 'shop', composeService: 'mail' };
+  const containers = [
+    { ...mail, name: 'shop-mail-1' },
+    { ...mail, name: 'shop-mail-2' },
+    { ...worker, name: 'web' },
+    { ...worker, name: 'old', state: 'exited' },
+    { name: 'consul-node1', state: 'running' },
+  ];
+  expect(runningNow(services, containers).map(({ entry }) => entry)).toEqual([
+    { service: 'web', instances: 2 },
+    { service: 'shop-mail', instances: 2 },
+  ]);
+});

@@ -1,0 +1,213 @@
+/** Requests to expected addresses, against servers on loopback. */
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type IncomingMessage, type RequestListener, type Server } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
+import { type AddressInfo, connect } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { SiteWatch } from '../../../src/main/engine/observe/sites.js';
+import { visitSite } from '../../../src/main/probes/sites/visit.js';
+import type { SiteVisit } from '../../../src/shared/live/expected/evidence.js';
+import { english } from '../../../src/shared/text/index.js';
+import { type Issued, issue, newAuthority, type Order } from '../../incidents/certificates.js';
+
+vi.mock('node:timers/promises', async (original) => ({
+  ...(await original<object>()),
+  // Fake timers do not reach this module.
+  setTimeout: (ms: number) => new Promise((done) => setTimeout(done, ms)),
+}));
+
+const NEVER = new AbortController().signal;
+let ca: Issued;
+let caFile: string;
+
+beforeAll(async () => {
+  ca = await newAuthority();
+  const folder = mkdtempSync(join(tmpdir(), 'raftyard-sites-'));
+  writeFileSync(join(folder, 'ca.pem'), ca.certificate);
+  caFile = join(folder, 'ca.pem');
+  return () => rmSync(folder, { recursive: true });
+});
+afterEach(() => {
+  vi.unstubAllEnvs();
+  vi.useRealTimers();
+});
+
+async function listening(server: Server): Promise<number> {
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => {
+    server.close().closeAllConnections();
+  });
+  return (server.address() as AddressInfo).port;
+}
+
+const served = async (listener: RequestListener): Promise<string> =>
+  `http://127.0.0.1:${await listening(createServer(listener))}`;
+
+async function servedSecurely(order: Partial<Order> = {}): Promise<number> {
+  const { certificate: cert, key } = await issue(ca, { name: 'shop.test', ...order });
+  return await listening(createTlsServer({ cert, key }, (_, response) => response.end()));
+}
+
+const visit = (address: string, attemptMs = 10_000) =>
+  visitSite(address, NEVER, { attemptMs, retryAfterMs: 0 });
+
+async function said(address: string, attemptMs?: number): Promise<string> {
+  const { outcome, message = '' } = await visit(address, attemptMs);
+  return `${outcome} ${english(message).replace(/127\.0\.0\.1:\d+/g, 'HOST')}`.trim();
+}
+
+it.each([
+  [200, 'up', 1],
+  [304, 'up', 1],
+  [400, 'failed it responds with status 400', 2],
+  [404, 'failed it responds with status 404', 2],
+  [500, 'failed it responds with status 500', 2],
+  [401, 'barred it responds with status 401', 2],
+  [403, 'barred it responds with status 403', 2],
+  [429, 'barred it responds with status 429', 2],
+])('takes the status %d as "%s", after %d requests', async (status, words, count) => {
+  const methods: unknown[] = [];
+  const address = await served(({ method }, response) => {
+    methods.push(method);
+    response.writeHead(status).end();
+  });
+  expect(await said(address)).toBe(words);
+  expect(methods).toEqual(Array(count).fill('GET'));
+});
+
+it('is up if the retry succeeds, waits for no body, and does not report the query', async () => {
+  const statuses = [502, 200];
+  const address = await served((_, response) => response.writeHead(statuses.shift() ?? 0).write('endless'));
+  expect(await visit(`${address}/a?key=secret`)).toEqual({ url: `${address}/a`, outcome: 'up' });
+});
+
+it('follows five redirects and no more, without cookies', async () => {
+  const requests: IncomingMessage[] = [];
+  const address = await served((request, response) => {
+    requests.push(request);
+    const left = Number(request.url?.slice(1));
+    response.writeHead(left > 0 ? 302 : 200, { location: `/${left - 1}`, 'set-cookie': 'a=b' }).end();
+  });
+  expect(await said(`${address}/5`)).toBe('up');
+  expect(await said(`${address}/6`)).toBe('failed it redirects more than 5 times');
+  expect(requests.filter(({ headers }) => headers.cookie ?? headers.authorization)).toEqual([]);
+});
+
+it('follows no redirect with a login, or to another scheme', async () => {
+  const address = await served(({ url, headers }, response) =>
+    response.writeHead(302, { location: url === '/login' ? `http://a:b@${headers.host}/` : 'data:,' }).end(),
+  );
+  expect(await said(`${address}/login`)).toBe('failed it redirects to an address with a login');
+  expect(await said(address)).toBe('failed it redirects to an invalid address');
+});
+
+it('names each kind of silence', async () => {
+  expect(await said(await served(() => undefined), 200)).toBe(
+    'silent HOST does not respond within 0.2 seconds',
+  );
+  expect(await said(await served(({ socket }) => socket.destroy()))).toBe(
+    'silent HOST closes the connection without a response',
+  );
+  const closed = createServer();
+  const port = await listening(closed);
+  await once(closed.close(), 'close');
+  expect(await said(`http://127.0.0.1:${port}`)).toBe('silent HOST refuses the connection');
+});
+
+describe('certificates', () => {
+  it('verifies them, and trusts NODE_EXTRA_CA_CERTS', async () => {
+    const address = `https://127.0.0.1:${await servedSecurely()}`;
+    expect(await said(address)).toMatch(/^failed the certificate of HOST is not trusted/);
+    vi.stubEnv('NODE_EXTRA_CA_CERTS', caFile);
+    expect(await said(address)).toBe('up');
+    expect(await said(`https://127.0.0.1:${await servedSecurely({ days: [-9, -1] })}`)).toBe(
+      'failed the certificate of HOST has expired',
+    );
+  });
+
+  it.each<[[number, number], boolean]>([
+    [[-84, 6], true],
+    [[-82, 8], false],
+    [[-4, 2], false],
+    [[-5.5, 0.5], true],
+  ])('warns of one that is valid for the days %j: %s', async (days, warns) => {
+    vi.stubEnv('NODE_EXTRA_CA_CERTS', caFile);
+    const { outcome, expiring } = await visit(`https://127.0.0.1:${await servedSecurely({ days })}`);
+    expect([outcome, expiring !== undefined]).toEqual(['up', warns]);
+  });
+});
+
+describe('through a proxy', () => {
+  /** Every tunnel leads to this port on loopback. Returns the requests that it gets. */
+  async function proxyTo(port: number, status = 200, listener?: RequestListener): Promise<IncomingMessage[]> {
+    const requests: IncomingMessage[] = [];
+    const proxy = createServer(listener).on('connect', (request: IncomingMessage, socket) => {
+      requests.push(request);
+      socket.on('error', () => undefined).write(`HTTP/1.1 ${status} -\r\n\r\n`);
+      if (status !== 200) socket.end();
+      else socket.pipe(connect(port, '127.0.0.1').on('error', () => undefined)).pipe(socket);
+    });
+    const origin = `http://ann:pw@127.0.0.1:${await listening(proxy)}`;
+    for (const name of ['HTTPS_PROXY', 'HTTP_PROXY']) vi.stubEnv(name, origin);
+    for (const name of ['NO_PROXY', 'no_proxy']) vi.stubEnv(name, '');
+    vi.stubEnv('NODE_EXTRA_CA_CERTS', caFile);
+    return requests;
+  }
+
+  it('verifies the site in the tunnel, and sees when its certificate ends', async () => {
+    const requests = await proxyTo(await servedSecurely({ days: [-89, 1] }));
+    expect(await visit('https://shop.test')).toMatchObject({
+      outcome: 'up',
+      expiring: { host: 'shop.test' },
+    });
+    expect(requests.map(({ url, headers }) => [url, headers['proxy-authorization']])).toEqual([
+      ['shop.test:443', `Basic ${btoa('ann:pw')}`],
+    ]);
+    expect(await said('https://other.test')).toBe('failed the certificate of other.test is for another name');
+  });
+
+  it.each([
+    [407, 'barred'],
+    [502, 'silent'],
+  ])('takes its status %d as %s', async (status, outcome) => {
+    await proxyTo(0, status);
+    expect(await said('https://shop.test')).toBe(
+      `${outcome} the proxy http://HOST responds with status ${status}`,
+    );
+  });
+
+  it('does not blame the site for a proxy that is down', async () => {
+    const closed = createServer();
+    vi.stubEnv('HTTPS_PROXY', `127.0.0.1:${await listening(closed)}`);
+    await once(closed.close(), 'close');
+    expect(await said('https://shop.test')).toBe('barred the proxy http://HOST cannot be reached');
+  });
+
+  it('lets no site redirect to this computer', async () => {
+    const local = vi.fn<RequestListener>((_, response) => response.end());
+    const location = await served(local);
+    await proxyTo(0, 200, (_, response) => response.writeHead(302, { location }).end());
+    expect(await said('http://shop.test')).toBe('failed it redirects to the local address HOST');
+    expect(local).not.toHaveBeenCalled();
+  });
+});
+
+it('is asked by a watcher every 30 seconds, which reports the second failure, until it is no longer expected', async () => {
+  vi.useFakeTimers();
+  const outcomes: SiteVisit['outcome'][] = ['up', 'failed', 'up', 'silent', 'failed', 'up'];
+  const request = vi.fn(async (url: string) => ({ url, outcome: outcomes.shift() ?? 'up' }));
+  const watch = new SiteWatch(NEVER, undefined, request);
+  await watch.follow(['https://shop.test', { service: 'web' }]);
+  const seen: unknown[] = [];
+  for (let round = 0; round < 5; round += 1) {
+    await vi.advanceTimersByTimeAsync(30_000);
+    seen.push(watch.visits[0]?.outcome);
+  }
+  expect(seen).toEqual(['up', 'up', 'up', 'failed', 'up']);
+  await watch.follow([]);
+  await vi.advanceTimersByTimeAsync(60_000);
+  expect([watch.visits, request.mock.calls.length]).toEqual([[], 6]);
+});
