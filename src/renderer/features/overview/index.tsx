@@ -20,6 +20,7 @@ import { FOLDED_LINES, NotChecked, ProblemList } from '../../ui/ProblemList.js';
 import { Connect, NotWatching } from '../../ui/parts.js';
 import { useAppliedTopology } from './applied.js';
 import { Card } from './Card.js';
+import { ExpectOffer } from './ExpectOffer.js';
 import { Events, Nodes, Services } from './Lists.js';
 import { offeredBy } from './offered.js';
 import styles from './overview.module.css';
@@ -74,6 +75,7 @@ function Running({ state, current }: { readonly state: Outline; readonly current
             <Problems urgent={urgent && !replacing} folds={hasTable} />
             {current && <NotChecked except={(gap) => lacking !== undefined && isLackOfSnapshots(gap)} />}
             <Adoption />
+            {current && <ExpectOffer />}
             <div className={hasTable ? styles.stack : styles.pair}>
               {tableState === null ? (
                 <Services state={state} current={current && state.health !== 'no-response'} />
