@@ -234,7 +234,7 @@ it('starts it from its problem, and shows that its name answers', async ({ page,
     .getByText('web.service.consul leads to it again')
     .waitFor({ timeout: 60_000 });
   await page.getByTestId('close-start').click();
-  await main.health.filter({ hasText: /Healthy/ }).waitFor();
+  await main.health.filter({ hasText: /^Consul is healthy/ }).waitFor();
 });
 
 it('lists the containers in the inspector, where Start asks about another instance', async ({
@@ -294,7 +294,7 @@ it.runIf(more.MORE)(
     await startStep(page, 'answers').getByText('worker is running').waitFor();
     await page.getByTestId('close-start').click();
     await canvas.row('node1', 'worker').getByText('Restarted', { exact: true }).waitFor();
-    await main.health.filter({ hasText: /Healthy/ }).waitFor();
+    await main.health.filter({ hasText: /^Consul is healthy/ }).waitFor();
     await onHost('docker rm -f worker');
   },
 );
