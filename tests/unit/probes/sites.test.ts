@@ -9,15 +9,8 @@ import { join } from 'node:path';
 import { afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { SiteWatch } from '../../../src/main/engine/observe/sites.js';
 import { visitSite } from '../../../src/main/probes/sites/visit.js';
-import type { SiteVisit } from '../../../src/shared/live/expected/evidence.js';
 import { english } from '../../../src/shared/text/index.js';
 import { type Issued, issue, newAuthority, type Order } from '../../incidents/certificates.js';
-
-vi.mock('node:timers/promises', async (original) => ({
-  ...(await original<object>()),
-  // Fake timers do not reach this module.
-  setTimeout: (ms: number) => new Promise((done) => setTimeout(done, ms)),
-}));
 
 const NEVER = new AbortController().signal;
 let ca: Issued;
@@ -32,7 +25,6 @@ beforeAll(async () => {
 });
 afterEach(() => {
   vi.unstubAllEnvs();
-  vi.useRealTimers();
 });
 
 async function listening(server: Server): Promise<number> {
@@ -195,19 +187,17 @@ describe('through a proxy', () => {
   });
 });
 
-it('is asked by a watcher every 30 seconds, which reports the second failure, until it is no longer expected', async () => {
-  vi.useFakeTimers();
-  const outcomes: SiteVisit['outcome'][] = ['up', 'failed', 'up', 'silent', 'failed', 'up'];
-  const request = vi.fn(async (url: string) => ({ url, outcome: outcomes.shift() ?? 'up' }));
-  const watch = new SiteWatch(NEVER, undefined, request);
-  await watch.follow(['https://shop.test', { service: 'web' }]);
+it('is reported by a watcher at its second failure in a row, and followed only while it is expected', async () => {
+  // Each failure takes two requests.
+  const statuses = [200, 500, 500, 200, 500, 500, 500, 500, 200];
+  const address = await served((_, response) => response.writeHead(statuses.shift() ?? 200).end());
   const seen: unknown[] = [];
-  for (let round = 0; round < 5; round += 1) {
-    await vi.advanceTimersByTimeAsync(30_000);
-    seen.push(watch.visits[0]?.outcome);
-  }
-  expect(seen).toEqual(['up', 'up', 'up', 'failed', 'up']);
+  const watch: SiteWatch = new SiteWatch(NEVER, () => seen.push(watch.visits[0]?.outcome), 50);
+  onTestFinished(() => watch.follow([]));
+  await watch.follow([address, { service: 'web' }]);
+  expect(seen).toEqual(['up']);
+  await expect.poll(() => seen.length, { timeout: 20_000 }).toBeGreaterThan(5);
+  expect(seen.slice(0, 6)).toEqual(['up', 'up', 'up', 'up', 'failed', 'up']);
   await watch.follow([]);
-  await vi.advanceTimersByTimeAsync(60_000);
-  expect([watch.visits, request.mock.calls.length]).toEqual([[], 6]);
-});
+  expect(watch.visits).toEqual([]);
+}, 30_000);

@@ -35,7 +35,7 @@ export class SiteWatch {
   constructor(
     readonly signal: AbortSignal,
     readonly onVisit: () => void = () => undefined,
-    readonly request = visit,
+    readonly everyMs = EVERY_MS,
   ) {}
 
   get visits(): SiteVisit[] {
@@ -66,14 +66,14 @@ export class SiteWatch {
     const signal = AbortSignal.any([this.signal, followed.ending.signal]);
     for (let wasUp = false; !signal.aborted; ) {
       const began = performance.now();
-      const latest = await this.request(address, signal);
+      const latest = await visit(address, signal);
       signal.throwIfAborted();
       const isFirstFailure = wasUp && latest.outcome !== 'up';
       wasUp = latest.outcome === 'up';
       if (!isFirstFailure) followed.visit = latest;
       this.onVisit();
       asked();
-      await pause(Math.max(0, began + EVERY_MS - performance.now()), { signal });
+      await pause(Math.max(0, began + this.everyMs - performance.now()), { signal });
     }
   }
 }
