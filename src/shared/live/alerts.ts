@@ -3,6 +3,7 @@
 import { groupBy } from '../group-by.js';
 import type { Gap } from '../reading.js';
 import { english } from '../text/index.js';
+import { stateOf } from './failure.js';
 import { FailureHistory } from './failure-history.js';
 import { serviceKey } from './names/key.js';
 import { isOfApplication } from './problems.js';
@@ -65,6 +66,10 @@ const continues = (old: LiveProblem, current: readonly LiveProblem[]): boolean =
       serviceKey(one) === serviceKey(old) &&
       (old.node === undefined || one.nodes?.includes(old.node)),
   );
+
+/** A worker's crash is proven, and has no verdict to wait for, so it need not settle. */
+const isCrashOfWorker = ({ container }: LiveProblem): boolean =>
+  container?.group !== undefined && ['down', 'looping', 'restarted'].includes(stateOf(container));
 
 /** A mute turns `container-down` into a note with another code. */
 const isMutedSince = (old: LiveProblem, { container }: LiveProblem): boolean =>
@@ -173,7 +178,9 @@ export class Alerts {
       ),
     ];
     this.#differs = new Map(differing.map((key) => [key, this.#differs.get(key) ?? now]));
-    const due = [...this.#differs].flatMap(([key, since]) => (now - since >= SETTLED_MS ? [key] : []));
+    const due = [...this.#differs].flatMap(([key, since]) =>
+      now - since >= SETTLED_MS || present.get(key)?.some(isCrashOfWorker) ? [key] : [],
+    );
     const healthy = !hasError(problems) && liveState.datacenters.every(({ leader }) => leader !== null);
     const isDue = due.length > 0 || (this.#owesHealth && healthy && !hasError(this.reported));
     // A note must not announce a change of health that has not settled.

@@ -143,6 +143,15 @@ it.each<[string, Evidence[], string, string[]]>([
   expect([told(readings).join(' '), recorded(readings)]).toEqual([alerts, events]);
 });
 
+it.each([
+  ['a worker’s crash', dead(1), 1],
+  ['a failed HEALTHCHECK', UNHEALTHY, 0],
+])('gives %s this many alerts before it has settled', (_, seen, count) => {
+  const alerts = new Alerts();
+  told([FINE], alerts);
+  expect(alerts.next(liveStateOf(seen), MINUTE, () => [])?.began ?? []).toHaveLength(count);
+});
+
 it('keeps a warning open after a restart of the app', () => {
   const before = new Alerts();
   told([FINE, dead(1)], before);
