@@ -115,7 +115,11 @@ export class Registrar {
     this.#drain = new Drain();
     const now = Date.now();
     const { running = [], stopping = [] } = this.#watcher.containers?.view(now) ?? {};
-    for (const { Id } of [...running, ...stopping]) this.#exits.requested(Id, now);
+    this.#exits.onShutdown(
+      running.map(({ Id }) => Id),
+      stopping.map(({ Id }) => Id),
+      now,
+    );
     // The agent may hold the next pass until the shutdown goes on.
     this.#report({});
     this.#reconciler.interrupt();
@@ -189,9 +193,11 @@ export class Registrar {
       const exits = this.#exits.all;
       if (exits !== this.#savedExits) writeState(exitsFile(this.#settings), exits);
       this.#savedExits = exits;
+      const stopping = this.#watcher.containers?.view(Date.now()).stopping.map(({ Id }) => Id) ?? [];
       writeState(this.#settings.statusFile, {
         ...this.#status,
         exits,
+        ...(stopping.length > 0 && { stopping }),
         drained,
         writtenAt: Date.now(),
         ...(failure === undefined ? {} : { failure }),

@@ -24,14 +24,17 @@ import type { Topology } from '../../../shared/topology/types.js';
 import { expectedServices } from '../../../shared/values/expected.js';
 import { saysTokenIsUnknown } from '../../consul/refusals.js';
 import { type AccessContext, type AgentRoute, openCluster } from '../../engine/access/index.js';
+import { isInDocker } from '../../engine/observe/containers.js';
 import { observe } from '../../engine/observe/index.js';
 import { HostLink, REFUSALS } from '../../engine/observe/link.js';
 import { SiteWatch } from '../../engine/observe/sites.js';
 import type { HostConnector, HostLease } from '../../host/types.js';
-import { inSteps, letOthersRun, pause } from '../../lib/wait.js';
+import { inSteps, letOthersRun } from '../../lib/wait.js';
+import { HEARTBEAT_MS, Schedule } from './schedule.js';
 import { REST_PER_HOST_MS } from './survey.js';
 
-const HEARTBEAT_MS = 5000;
+/** Up to this size, a watch logs in to every host each minute, which costs more than keeping the connections. */
+const MAX_LISTENED_HOSTS = 30;
 const REFUSED_MS = 60 * 60_000;
 /** Interval between full checks while the polled state is unchanged: disks, clocks and certificates change slowly. */
 const FULL_CHECK_MS = { healthy: 10 * 60_000, unhealthy: 60_000, withoutLogins: 15_000 };
@@ -195,10 +198,18 @@ export async function watchAlerts(
     (routes) => new Heartbeat(routes, connector, servers.size > 1, mayHaveAcls),
   );
   const newChecks = new NewChecks();
-  const sites = new SiteWatch(signal);
-  let last = { heartbeat: '', at: Number.NEGATIVE_INFINITY, holdsMs: 0 };
+  const schedule = new Schedule(topology.hosts.length * REST_PER_HOST_MS);
+  const listens = topology.registerContainers !== undefined && topology.hosts.length <= MAX_LISTENED_HOSTS;
+  const links = (listens ? access.routes : []).flatMap(({ node, via }) =>
+    node !== null && isInDocker(via) ? new HostLink(via, { connector }) : [],
+  );
+  const over = new AbortController();
+  const sites = new SiteWatch(AbortSignal.any([signal, over.signal]));
+  let listening: Promise<unknown> | undefined;
+  let lastHeartbeat = '';
   try {
-    for (; ; await pause(HEARTBEAT_MS, context)) {
+    for (; ; await schedule.wait(alerts.unsettled, context)) {
+      const began = performance.now();
       const { mute = [], expect = [] } = (await readDocument?.()) ?? topology;
       const heartbeat = JSON.stringify([
         mute,
@@ -206,12 +217,12 @@ export async function watchAlerts(
         sites.visits,
         await Promise.all(heartbeats.map((one) => one.take(signal))),
       ]);
-      const hasCause = heartbeat !== last.heartbeat || alerts.unsettled || newChecks.waiting;
-      if (performance.now() - last.at < (hasCause ? topology.hosts.length * REST_PER_HOST_MS : last.holdsMs))
-        continue;
+      if (!schedule.isDue(heartbeat !== lastHeartbeat || alerts.unsettled || newChecks.waiting)) continue;
       const current = { ...access, topology: { ...topology, mute, expect } };
       const observed = await observe(current, { remembered: names.followed });
-      // Only now, because that reading fails if the user declines the document's connection.
+      // This follows the first check, so that a host that refuses the login is asked only once.
+      listening ??= Promise.all(links.map((link) => schedule.alarm.listen(link, over.signal)));
+      // Only now, because that check fails if the user declines the document's connection.
       await sites.follow(expect);
       // Ends the watch after an interruption, when hosts appear unreachable. It also lets the window's input through.
       await letOthersRun(context);
@@ -220,13 +231,11 @@ export async function watchAlerts(
       const evidence = newChecks.without(remembered.evidence, performance.now(), alerts.reported);
       isUnreachable = failureOf(evidence.address?.agent ?? PENDING)?.code === 'host-unreachable';
       const liveState = await inSteps(liveStateSteps(evidence, null, Date.now()), context);
-      last = {
-        heartbeat,
-        at: performance.now(),
-        holdsMs: fullCheckMs(current.topology, !hasError(liveState.problems)),
-      };
+      lastHeartbeat = heartbeat;
+      schedule.checked(began, fullCheckMs(current.topology, !hasError(liveState.problems)));
+      schedule.alarm.knowOf(liveState.problems);
       await letOthersRun(context);
-      const alert = alerts.next(liveState, last.at, gapsOver(evidence, liveState.datacenters), {
+      const alert = alerts.next(liveState, began, gapsOver(evidence, liveState.datacenters), {
         gone: remembered.events.map((event) => goneNote(event, evidence.datacenters.length > 1)),
         answers: (one) => servesAgain(evidence, one) || names.answers(one),
       });
@@ -234,7 +243,8 @@ export async function watchAlerts(
       if (alert !== null) onAlert(alert, liveState.problems);
     }
   } finally {
-    await sites.follow([]);
-    for (const heartbeat of heartbeats) heartbeat.close();
+    over.abort();
+    for (const one of [...heartbeats, ...links]) one.close();
+    await listening;
   }
 }

@@ -89,10 +89,12 @@ export function gapsOver(
   // Not needed for a cluster without problems.
   let skipped: readonly Skipped[] | undefined;
   return (found) => {
-    const { code, datacenter, node, host, service = '', nodes = [] } = found;
+    const { code, datacenter, node, host, service = '', nodes = [], container } = found;
     if (mayPersist(evidence, found)) return [EVERYTHING];
     // An address is requested without the cluster.
     if (found.address !== undefined) return [];
+    const uninspected = container && evidence.survey.hosts.find((one) => one.host === host)?.uninspected;
+    if (uninspected?.includes(container?.id ?? '')) return [EVERYTHING];
     if (evidence.address?.identity?.match === 'other' || datacenters.length === 0) return [EVERYTHING];
     const index = datacenters.findIndex(({ name }) => name === datacenter);
     const [live, seen] = [datacenters[index], evidence.datacenters[index]];

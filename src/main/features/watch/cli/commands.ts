@@ -21,6 +21,7 @@ import { notCheckedLines } from '../../status/cli/not-checked.js';
 import { healthText } from '../../status/cli/print.js';
 import { adviceLines, adviser } from '../../status/cli/remedies.js';
 import { watchProblems } from '../operations.js';
+import { type Entry, summaryOf } from './summary.js';
 
 export interface WatchOptions extends VaultOptions {
   readonly onChange?: string;
@@ -36,24 +37,26 @@ interface Change extends Alert {
 }
 
 const COMMAND_MS = 60_000;
-/** Systems limit the size of the environment; standard input has everything. */
-const MAX_SUMMARY = 4000;
 
 const TITLES = { error: msg`problem:`, warning: msg`warning:`, note: msg`note:` };
 
-const linesOf = (
+const entriesOf = (
   { cluster, healthy, unknown, began, ended, withdrawn = [], notes = [] }: Change,
   applications: ApplicationHealth | undefined,
   style: Style,
-): string[] => [
-  `${style.say(cluster)}: ${healthText(healthy, unknown === true, style, applications)}`,
-  ...foldedByName([...began, ...notes]).flatMap((one) => [
-    `  ${style(one.severity === 'error' ? 'red' : 'yellow', TITLES[one.severity])} ${style.say(one.message)}`,
-    ...adviceLines(one, style),
-  ]),
-  ...foldedByName(ended).map(({ message }) => `  ${style('green', msg`resolved:`)} ${style.say(message)}`),
+): Entry[] => [
+  [`${style.say(cluster)}: ${healthText(healthy, unknown === true, style, applications)}`],
+  ...foldedByName([...began, ...notes]).map(
+    (one): Entry => [
+      `  ${style(one.severity === 'error' ? 'red' : 'yellow', TITLES[one.severity])} ${style.say(one.message)}`,
+      ...adviceLines(one, style),
+    ],
+  ),
+  ...foldedByName(ended).map(
+    ({ message }): Entry => [`  ${style('green', msg`resolved:`)} ${style.say(message)}`],
+  ),
   ...foldedByName(withdrawn).map(
-    ({ message }) => `  ${style('dim', msg`no longer reported:`)} ${style.say(message)}`,
+    ({ message }): Entry => [`  ${style('dim', msg`no longer reported:`)} ${style.say(message)}`],
   ),
 ];
 
@@ -91,7 +94,7 @@ async function runCommand(app: App, command: string, change: Change, summary: st
         RAFTYARD_FILE: change.file,
         RAFTYARD_CLUSTER: change.cluster,
         RAFTYARD_HEALTHY: String(change.healthy),
-        RAFTYARD_SUMMARY: summary.slice(0, MAX_SUMMARY),
+        RAFTYARD_SUMMARY: summary,
       },
     });
     // The command need not read it.
@@ -125,7 +128,7 @@ export async function watch(
     gaps: readonly string[],
   ): void => {
     const [first, ...more] = [
-      ...linesOf(change, applications, app.style),
+      ...entriesOf(change, applications, app.style).flat(),
       ...gaps.map((line) => `  ${line}`),
     ];
     if (app.json) app.event(change);
@@ -138,7 +141,8 @@ export async function watch(
       began.length + ended.length + withdrawn.length === 0 &&
       wasHealthy.get(file) === healthy;
     wasHealthy.set(file, healthy);
-    const summary = linesOf(change, applications, styleIn(app.language, false)).join('\n');
+    const plain = styleIn(app.language, false);
+    const summary = summaryOf(entriesOf(change, applications, plain), plain.say);
     if (onChange !== undefined && !isOnlyNotes)
       void commands.add(() => runCommand(app, onChange, change, summary));
     if (untilProblem === true && hasError(began)) over.abort();
