@@ -14,17 +14,20 @@ import { NameMemory } from '../../../shared/live/names/memory.js';
 import { nameTags } from '../../../shared/live/names/verdict.js';
 import { NewChecks } from '../../../shared/live/new-checks.js';
 import { lastSaved } from '../../../shared/live/rules/backups.js';
+import { servesAgain } from '../../../shared/live/rules/expected.js';
 import { gapsOver } from '../../../shared/live/rules/index.js';
 import { goneNote } from '../../../shared/live/rules/names.js';
 import { liveStateSteps } from '../../../shared/live/state.js';
 import type { LiveEvent, LiveProblem, LiveState } from '../../../shared/live/types.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
+import { expectedServices } from '../../../shared/values/expected.js';
 import { saysTokenIsUnknown } from '../../consul/refusals.js';
 import { type AccessContext, type AgentRoute, openCluster } from '../../engine/access/index.js';
 import { isInDocker } from '../../engine/observe/containers.js';
 import { observe } from '../../engine/observe/index.js';
 import { HostLink, REFUSALS } from '../../engine/observe/link.js';
+import { SiteWatch } from '../../engine/observe/sites.js';
 import type { HostConnector, HostLease } from '../../host/types.js';
 import { inSteps, letOthersRun } from '../../lib/wait.js';
 import { HEARTBEAT_MS, Schedule } from './schedule.js';
@@ -44,7 +47,8 @@ export function fullCheckMs(topology: Topology, healthy: boolean): number {
   const { registerContainers, hosts } = topology;
   if (hosts.length === 0) return FULL_CHECK_MS.withoutLogins;
   if (!healthy) return FULL_CHECK_MS.unhealthy;
-  if (registerContainers === undefined && allNodes(topology).every(({ node }) => node.role === 'server'))
+  const watchesContainers = registerContainers !== undefined || expectedServices(topology.expect).length > 0;
+  if (!watchesContainers && allNodes(topology).every(({ node }) => node.role === 'server'))
     return FULL_CHECK_MS.healthy;
   const rest = 4 * hosts.length * REST_PER_HOST_MS;
   return Math.min(FULL_CHECK_MS.healthy, Math.max(FULL_CHECK_MS.unhealthy, rest));
@@ -55,8 +59,8 @@ export interface BackgroundWatchOptions {
   readonly alerts?: Alerts;
   /** What an earlier watch remembers of names. */
   readonly names?: NameMemory;
-  /** Returns the current mutes; default: those of the document. */
-  readonly readMutes?: () => Promise<Topology['mute']>;
+  /** Returns the current document, of which only `mute` and `expect` count; default: the one given. */
+  readonly readDocument?: () => Promise<Topology>;
   /** Called with the events of the names that have gone. */
   readonly onGone?: (events: readonly LiveEvent[]) => void;
   /** Called after each full check of the hosts. */
@@ -173,7 +177,7 @@ export async function watchAlerts(
   {
     alerts = new Alerts(),
     names = new NameMemory(),
-    readMutes,
+    readDocument,
     onGone,
     onSummary,
   }: BackgroundWatchOptions = {},
@@ -200,32 +204,40 @@ export async function watchAlerts(
     node !== null && isInDocker(via) ? new HostLink(via, { connector }) : [],
   );
   const over = new AbortController();
+  const sites = new SiteWatch(AbortSignal.any([signal, over.signal]));
   let listening: Promise<unknown> | undefined;
   let lastHeartbeat = '';
   try {
     for (; ; await schedule.wait(alerts.unsettled, context)) {
       const began = performance.now();
-      const mutes = readMutes ? await readMutes() : topology.mute;
-      const heartbeat = JSON.stringify([mutes, await Promise.all(heartbeats.map((one) => one.take(signal)))]);
+      const { mute = [], expect = [] } = (await readDocument?.()) ?? topology;
+      const heartbeat = JSON.stringify([
+        mute,
+        expect,
+        sites.visits,
+        await Promise.all(heartbeats.map((one) => one.take(signal))),
+      ]);
       if (!schedule.isDue(heartbeat !== lastHeartbeat || alerts.unsettled || newChecks.waiting)) continue;
-      const current = { ...access, topology: { ...topology, mute: mutes ?? [] } };
+      const current = { ...access, topology: { ...topology, mute, expect } };
       const observed = await observe(current, { remembered: names.followed });
       // This follows the first check, so that a host that refuses the login is asked only once.
       listening ??= Promise.all(links.map((link) => schedule.alarm.listen(link, over.signal)));
+      // Only now, because that check fails if the user declines the document's connection.
+      await sites.follow(expect);
       // Ends the watch after an interruption, when hosts appear unreachable. It also lets the window's input through.
       await letOthersRun(context);
-      const remembered = names.next(observed, Date.now());
+      const remembered = names.next({ ...observed, sites: sites.visits }, Date.now());
       onGone?.(remembered.events);
       const evidence = newChecks.without(remembered.evidence, performance.now(), alerts.reported);
       isUnreachable = failureOf(evidence.address?.agent ?? PENDING)?.code === 'host-unreachable';
       const liveState = await inSteps(liveStateSteps(evidence, null, Date.now()), context);
       lastHeartbeat = heartbeat;
-      schedule.checked(began, fullCheckMs(topology, !hasError(liveState.problems)));
+      schedule.checked(began, fullCheckMs(current.topology, !hasError(liveState.problems)));
       schedule.alarm.knowOf(liveState.problems);
       await letOthersRun(context);
       const alert = alerts.next(liveState, began, gapsOver(evidence, liveState.datacenters), {
         gone: remembered.events.map((event) => goneNote(event, evidence.datacenters.length > 1)),
-        answers: (one) => names.answers(one),
+        answers: (one) => servesAgain(evidence, one) || names.answers(one),
       });
       onSummary?.(summariseCluster(liveState, lastSaved(evidence.survey)), liveState, evidence);
       if (alert !== null) onAlert(alert, liveState.problems);
