@@ -104,12 +104,11 @@ export function headlineOf(live: Watched, context: HeadlineContext): Health {
     return health.tone === 'good'
       ? { ...health, text: lead }
       : { ...health, text: `${lead} · ${health.text}`, short: health.short ?? health.text };
-  const isDown = current.some(({ state }) => state === 'down');
-  const mildTone = health.tone === 'good' ? 'muted' : health.tone;
+  const otherTone = health.tone === 'good' ? 'muted' : health.tone;
   const rest = health.tone === 'good' ? context.say(CONSUL_IS_HEALTHY) : health.text;
   return {
     ...health,
-    tone: isDown || health.tone === 'bad' ? 'bad' : current.some(isUnmet) ? 'warn' : mildTone,
+    tone: current.some(isUnmet) ? 'bad' : otherTone,
     text: `${lead} · ${rest}`,
     short: health.tone === 'bad' ? (health.short ?? health.text) : lead,
   };

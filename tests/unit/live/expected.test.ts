@@ -192,7 +192,7 @@ it.each<[string, string, string, Evidence]>([
   [
     '0 of 1 service up · unhealthy',
     '0 of 1 service up · Consul is healthy',
-    'warn',
+    'bad',
     expecting(TWO, web(['node1'])),
   ],
   [
