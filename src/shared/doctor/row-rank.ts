@@ -24,7 +24,7 @@ export function toneOfRow({ code, severity, problems }: ProblemRow): 'bad' | 'wa
   return severity === 'warning' || problems.some(isInDoubt) ? 'warn' : 'muted';
 }
 
-const SITE_OUTAGES: ReadonlySet<LiveProblemCode> = new Set(['name-down', 'container-down']);
+const SITE_OUTAGES: ReadonlySet<LiveProblemCode> = new Set(['site-down', 'name-down', 'container-down']);
 
 const isOutage = (problem: LiveProblem): boolean =>
   SITE_OUTAGES.has(problem.code) || LEADERLESS.has(problem.code) || isAboutData(problem);
