@@ -126,6 +126,7 @@ function Headline({ state, unfinished }: { readonly state: Outline; readonly unf
   const Icon = lastKnown === null ? ICONS[health.tone] : History;
   const address = useDocument(({ valid }) => valid?.topology.connection?.address);
   const otherCluster = useOtherCluster();
+  const namesSite = state.applications?.expected?.some((one) => 'address' in one);
   const facts = [
     address,
     state.health === 'unknown' && !otherCluster && say(msg`Part of the cluster cannot be seen`),
@@ -140,7 +141,9 @@ function Headline({ state, unfinished }: { readonly state: Outline; readonly unf
         <Icon size={24} aria-hidden />
       </span>
       <div>
-        <h1 data-testid="overview-health">{lastKnown?.health ?? health.text}</h1>
+        <h1 data-testid="overview-health" data-names-site={namesSite || undefined}>
+          {lastKnown?.health ?? health.text}
+        </h1>
         <p>{facts.filter(Boolean).join(' · ')}</p>
       </div>
       {!watching && <Connect />}
