@@ -9,7 +9,9 @@ import {
   withoutLocalAgent,
 } from '../../../src/shared/capabilities/dns/desired/resolver.js';
 import { watchdogPaths } from '../../../src/shared/capabilities/dns/desired/watchdog-control.js';
+import { RESTART_HOME } from '../../../src/shared/desired/engine-restart.js';
 import { lockPath, workPrefix } from '../../../src/shared/desired/lock-paths.js';
+import type { WorkKind } from '../../../src/shared/plan/open-work/record.js';
 import { StubbedHost } from './stubbed-host.js';
 import { ANSWERS, CLUSTER, watchdogScript } from './watchdog-script.js';
 
@@ -27,22 +29,24 @@ const OMITTED = withoutLocalAgent(FULL);
 
 /**
  * Answers a request in the file that stands in for the socket. /run/leader and /run/stale have the indexes of the services and of the
- * checks as arithmetic, which may use `now`. Without them, the agent is silent.
+ * checks, and the milliseconds without contact, as arithmetic, which may use `now`. Without them, the agent is silent.
  */
 const API = String.raw`printf() {
   [[ $1 == GET* ]] || { builtin printf "$@"; return; }
-  local mode=stale services checks status=200
+  local mode=stale services checks status=200 contact
   [[ $2 != *leader* ]] || mode=leader
   echo "$2" >>/run/requests
   : >/dev/fd/3
-  builtin read -r services checks status </run/$mode
+  builtin read -r services checks status contact </run/$mode
   [[ $2 == *catalog* ]] || services=$checks
-  [ -z "$services" ] || builtin printf 'HTTP/1.0 %s OK\r\nX-Consul-Index: %s\r\nX-Consul-Knownleader: true\r\n\r\n[]' "$status" "$((services))" >/dev/fd/3
+  [ -z "$services" ] || builtin printf 'HTTP/1.0 %s OK\r\nX-Consul-Index: %s\r\nX-Consul-Lastcontact: %s\r\n\r\n[]' "$status" "$((services))" "$((contact))" >/dev/fd/3
 }`;
 
 const indexes = (services: number | string, checks: number | string, status = 200) =>
   `${services} ${checks} ${status}\n`;
 const CURRENT = indexes(140, 139);
+/** The server has last heard from a leader at the start. */
+const CUT_OFF = { '/run/leader': indexes(1, 1, 500), '/run/stale': '140 139 200 now*1000+1\n' };
 
 /** The reply follows the query in the file. */
 const QUERY_LENGTH = queryBytes('consul.service.consul', 'A').replace(/\\\d{3}/g, '.').length;
@@ -109,6 +113,10 @@ async function watch({ seconds = 70, api = '127.0.0.1:8500', files = {}, stubs =
 }
 
 const LOCKED = { [`${lockPath(CLUSTER)}/holder`]: '' };
+const RECORD = `${workPrefix(CLUSTER)}run.open`;
+const unfinished = (operation: WorkKind, who = 'ann') => ({
+  [RECORD]: `${JSON.stringify({ version: 1, who, operation })}\n`,
+});
 
 describe('a server in the resolver’s list', () => {
   // biome-ignore format: one case per line
@@ -136,7 +144,21 @@ describe('a server in the resolver’s list', () => {
     ['stays if it is a client', { api: null }, ''],
     ['stays while Raftyard has put it last', { files: { [COREFILE]: withLocalAgent(FULL, 'last') } }, ''],
     ['stays while Raftyard holds its lock', { files: LOCKED }, ''],
-    ['stays during an unfinished change', { files: { [`${workPrefix(CLUSTER)}run.open`]: '' } }, ''],
+    ['is taken out half an hour after a killed operation has left its lock', { seconds: 1830, files: LOCKED }, '1820: out'],
+    ['is taken out after an unfinished apply', { files: unfinished('apply') }, '20: out'],
+    ['is taken out whatever the name in the record', { files: unfinished('apply', '"operation":"restore" $(id)') }, '20: out'],
+    ['is taken out after a restart of Docker that has ended', { files: { [`${RESTART_HOME}/ran`]: '' } }, '20: out'],
+    ['stays during an unfinished recovery', { files: unfinished('recovery') }, ''],
+    ['stays during an unfinished restore', { files: { ...unfinished('restore'), [`${workPrefix(CLUSTER)}a.open`]: '{"operation":"apply"}' } }, ''],
+    ['stays if a record cannot be read', { files: { [RECORD]: '' } }, ''],
+    ['is taken out after 30 seconds without a leader, once', { files: CUT_OFF }, '32: out'],
+    ['is taken out if its request to the leader hangs for as long', { files: { ...CUT_OFF, '/run/leader': '' } }, '32: out'],
+    ['is taken out without a leader after an unfinished apply', { files: { ...CUT_OFF, ...unfinished('apply') } }, '32: out'],
+    ['stays if a leader is back in time', { files: { ...CUT_OFF, ...at(28, '/run/leader', CURRENT) } }, ''],
+    ['stays without a leader if no other server answers', { files: { ...CUT_OFF, ...ALONE } }, ''],
+    ['stays without a leader while Raftyard holds its lock', { files: { ...CUT_OFF, ...LOCKED } }, ''],
+    ['stays without a leader during an unfinished recovery', { files: { ...CUT_OFF, ...unfinished('recovery') } }, ''],
+    ['stays if its time without a leader is not a positive number', { files: { ...CUT_OFF, '/run/stale': '140 139 200 -99999\n' } }, ''],
     ['stays until the end of a pause', { files: { [pause]: '30\n' } }, '40: out'],
     ['stays if Docker fails', { stubs: { docker: 'exit 1' } }, ''],
   ])('%s', async (_, state, expected) => {
@@ -181,6 +203,10 @@ describe('a server that was taken out', () => {
     ['is put back when no other server answers', { files: { [SECOND]: '', ...at(10, THIRD, '') } }, '12: in'],
     ['is put back then even during an operation', { files: { ...ALONE, ...LOCKED } }, '0: in'],
     ['otherwise waits for the end of an operation', { files: { '/run/stale': CURRENT, ...LOCKED, '/run/at/14': `rm -r ${lockPath(CLUSTER)}` } }, '16: in'],
+    ['is put back after an unfinished apply', { files: { '/run/stale': CURRENT, ...unfinished('apply') } }, '0: in'],
+    ['stays out during an unfinished restore', { files: { '/run/stale': CURRENT, ...unfinished('restore') } }, ''],
+    ['is put back when it has contact again', { files: { ...CUT_OFF, ...at(10, '/run/leader', CURRENT) } }, '12: in'],
+    ['is put back without a leader when no other server answers', { files: { ...CUT_OFF, ...ALONE } }, '0: in'],
     ['stays out during an election', { files: { '/run/leader': indexes(1, 1, 500) } }, ''],
     ['stays out while it is silent', { files: { '/run/stale': '' } }, ''],
   ])('%s', async (_, state, expected) => {

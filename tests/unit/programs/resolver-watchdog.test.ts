@@ -32,15 +32,16 @@ interface State {
   readonly status?: string;
   readonly digest?: string;
   readonly seconds?: number;
+  readonly isStarting?: boolean;
   readonly files?: Readonly<Record<string, string>>;
   readonly stubs?: Readonly<Record<string, string | null>>;
 }
 
 /** Returns the actions, each with its second. */
-async function watch({ status = 'exited', digest, seconds = 3, files = {}, stubs = {} }: State) {
+async function watch({ status = 'exited', digest, isStarting, seconds = 3, files = {}, stubs = {} }: State) {
   const host = new StubbedHost('bash');
   const all = {
-    [script]: watchdogScript(seconds, { digest }),
+    [script]: watchdogScript(seconds, { digest, isStarting }),
     [corefile]: corefileWith('192.0.2.1'),
     [SOCKET]: '',
     '/etc/resolv.conf': 'nameserver 192.0.2.1\n',
@@ -97,6 +98,19 @@ describe('a resolver that does not answer', () => {
     expect(host.read('/run/created')).toMatch(
       /^<run><-d><--name><resolver>.*<x=\*><coredns:1><-conf><a 'b' \$c>$/,
     );
+  });
+});
+
+describe('a watchdog that starts', () => {
+  // biome-ignore format: one case per line
+  it.each<[string, State, string]>([
+    ['signals the resolver once', { files: ANSWERS }, '0: kill -USR1 7'],
+    ['waits until the resolver answers', { files: { '/run/at/1': `printf %100s >${SOCKET}` } }, '1: kill -USR1 7'],
+    ['waits while Raftyard changes the resolver', { files: { ...ANSWERS, [pause]: '5\n' } }, '20: kill -USR1 7'],
+    ['tries again if it finds no process', { files: { ...ANSWERS, '/run/pid': '0\n', '/run/at/4': 'echo 7 >/run/pid' } }, '20: kill -USR1 7'],
+    ['sends nothing if Docker fails', { files: ANSWERS, stubs: { docker: 'exit 1' } }, ''],
+  ])('%s', async (_, state, expected) => {
+    expect((await watch({ status: 'running', isStarting: true, seconds: 50, ...state })).actions).toBe(expected);
   });
 });
 

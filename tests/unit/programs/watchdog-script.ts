@@ -24,13 +24,15 @@ interface Options {
   readonly digest?: string | undefined;
   readonly readsVariables?: boolean | undefined;
   readonly serverApi?: string | undefined;
+  /** By default, the watchdog has already sent the signal of its start. */
+  readonly isStarting?: boolean | undefined;
   /** Further functions that replace builtins. */
   readonly functions?: string;
 }
 
 export function watchdogScript(
   seconds: number,
-  { digest, readsVariables = false, serverApi, functions = '' }: Options,
+  { digest, readsVariables = false, serverApi, isStarting = false, functions = '' }: Options,
 ): string {
   const container = {
     name: 'resolver',
@@ -42,6 +44,7 @@ export function watchdogScript(
   const resolver = { container, image: { from: 'coredns:1', digest } } as unknown as DesiredResolver;
   const text = watchdogFiles(CLUSTER, { ...resolver, readsVariables, serverApi })[0]?.content ?? '';
   return text
+    .replace("has_reloaded=''", (line) => (isStarting ? line : 'has_reloaded=1'))
     .replace('\n', () => `\n${builtins(seconds)}\n${functions}\n`)
     .replace(/\/dev\/(udp|tcp)\//g, '/run/$1/');
 }

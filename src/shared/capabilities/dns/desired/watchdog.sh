@@ -19,6 +19,7 @@ while [ -e "$0" ]; do
   IFS=. read -r now _ </proc/uptime
   if answers; then
     forget_misses
+    reload_once
     follow_host_servers
     follow_local_server
   else

@@ -28,6 +28,7 @@ import LABELED_AWK from './watchdog-jobs/labeled.awk?raw';
 import LAGGING_SERVER from './watchdog-jobs/lagging-server.sh?raw';
 import MEMORY_PRIORITY from './watchdog-jobs/memory-priority.sh?raw';
 import OWN_CONTAINERS from './watchdog-jobs/own-containers.sh?raw';
+import RELOAD_AT_START from './watchdog-jobs/reload-at-start.sh?raw';
 import REVIVE_RESOLVER from './watchdog-jobs/revive-resolver.sh?raw';
 import SAFE_START from './watchdog-jobs/safe-start.sh?raw';
 import STOPPED_TOGETHER from './watchdog-jobs/stopped-together.sh?raw';
@@ -43,6 +44,7 @@ interface Watched extends Pick<DesiredResolver, 'container' | 'image'> {
 const JOBS = [
   COMMON,
   REVIVE_RESOLVER,
+  RELOAD_AT_START,
   FOLLOW_HOST_SERVERS,
   LAGGING_SERVER,
   SAFE_START,
