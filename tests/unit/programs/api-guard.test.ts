@@ -193,6 +193,17 @@ describe.each(POSIX_SHELLS)('under %s, the guard', (shell) => {
     expect(await watched(MONITORED, change)).toEqual({ listed, set });
   });
 
+  it('hears a monitor that may write only to a pipe, as under SELinux', async () => {
+    const confined = `if [ $1 = monitor ]; then
+      until [ -e /run/changed ]; do sleep 0.01; done
+      if [ -p /dev/fd/1 ]; then echo change; else : >/run/denied; fi
+      exec sleep 30
+    fi\n${NFT}`;
+    const reported = `[ -s /run/${LAYOUT.name}.events ] || [ -e /run/denied ]`;
+    const flush = `rm /run/nft; : >/run/changed; until ${reported}; do sleep 0.01; done`;
+    expect((await watched({ nft: confined }, flush)).set).toEqual([20]);
+  });
+
   it.each<[string, Stubs, string]>([
     ['the legacy iptables', NO_NFT, 'rm /run/jump'],
     ['a monitor that ends', {}, 'rm /run/nft'],

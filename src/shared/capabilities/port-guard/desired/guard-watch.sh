@@ -48,7 +48,8 @@ can_monitor() {
 is_quiet() {
   [ -n "$is_monitored" ] || return 1
   if [ -z "$monitor" ] || ! kill -0 "$monitor" 2>/dev/null; then
-    report_changes >>"$events_file" 2>/dev/null &
+    ## SELinux lets the monitor write to an inherited pipe, but not to this file. cat ends with the monitor.
+    report_changes 2>/dev/null | cat >>"$events_file" 2>/dev/null &
     ## The next round lists the rules too, because a change may precede the monitor's start.
     monitor=$! quiet=$QUIET_ROUNDS
     return 1
