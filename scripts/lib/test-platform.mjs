@@ -27,6 +27,7 @@ const LINUX = [
   'firewall/bus',
   'host/exec',
   'host/round-trips',
+  'host/sessions',
   'host/shell',
   'operations/every-operation',
   'operations/open-work',

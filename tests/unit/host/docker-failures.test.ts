@@ -6,6 +6,7 @@ import { buffer } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
 import { pollInStep, type StepContext } from '../../../src/main/engine/apply/context.js';
 import { openDocker } from '../../../src/main/host/docker/client.js';
+import { SessionBudget } from '../../../src/main/host/ssh/session-budget.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import { readWorkloads } from '../../../src/main/probes/workloads.js';
 
@@ -30,6 +31,7 @@ async function engine(respond: (response: ServerResponse, path: string) => void)
     openSocket,
     openStdio: unused,
     script: unused,
+    expectSessions: () => new SessionBudget(),
     canRoot: unused,
   });
   const connection = { host: { name: 'docker01' }, docker: async () => docker } as HostConnection;

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { openDocker } from '../../../src/main/host/docker/client.js';
+import { SessionBudget } from '../../../src/main/host/ssh/session-budget.js';
 import type { ExecResult } from '../../../src/main/host/types.js';
 import { RaftyardError } from '../../../src/shared/errors.js';
 
@@ -18,6 +19,7 @@ it.each([
     openSocket: refuse,
     openStdio: refuse,
     script: () => Promise.resolve({ stdout } as ExecResult),
+    expectSessions: () => new SessionBudget(),
     canRoot: () => Promise.resolve(true),
   });
   await expect(opened).rejects.toThrow(words);
@@ -43,6 +45,7 @@ it.each([
       openSocket: denied,
       openStdio: (_program, root) => (root ? asRoot() : denied()),
       script: () => Promise.resolve({ stdout: '/usr/bin/docker\ncli\nsocket\nrunning' } as ExecResult),
+      expectSessions: () => new SessionBudget(),
       canRoot: () => Promise.resolve(true),
     },
     pingMs,

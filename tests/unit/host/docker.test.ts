@@ -1,6 +1,7 @@
 /** Transports to a host's Docker Engine. */
 import { expect, it } from 'vitest';
 import { openDocker } from '../../../src/main/host/docker/client.js';
+import { SessionBudget } from '../../../src/main/host/ssh/session-budget.js';
 
 it('finds a docker program outside of the PATH of sshd, and tries it as the user and as root', async () => {
   const asked: string[] = [];
@@ -18,8 +19,10 @@ it('finds a docker program outside of the PATH of sshd, and tries it as the user
       const stdout = /^PATH=\S*:\/usr\/local\/bin[:;]/.test(text) ? 'hello\n/usr/local/bin/docker\n' : '';
       return Promise.resolve({ code: 0, stdout, stderr: '', truncated: false, as: 'none' });
     },
+    expectSessions: () => new SessionBudget(),
     canRoot: () => Promise.resolve(true),
   });
   await expect(tried).rejects.toMatchObject({ host: 'nas' });
-  expect(asked).toEqual(['/usr/local/bin/docker false', '/usr/local/bin/docker true']);
+  // Four sessions are opened ahead, and the ping tries a fifth.
+  expect(asked).toEqual(['/usr/local/bin/docker false', ...Array(5).fill('/usr/local/bin/docker true')]);
 });

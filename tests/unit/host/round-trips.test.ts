@@ -1,106 +1,20 @@
 /** Logins, spare sessions and kept HTTP connections, against an SSH server in this process that counts what it is asked. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
-import { type AddressInfo, connect } from 'node:net';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
-import ssh2 from 'ssh2';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { authorised } from '../../../src/main/consul/authorised.js';
 import { delegateTo } from '../../../src/main/host/delegate.js';
-import { createConnector } from '../../../src/main/host/index.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
 import { throughMounts } from '../../../src/main/probes/container/mounted-files.js';
-import { newKeyPair } from '../../../src/main/range/state.js';
-import { sshSettings } from '../../../src/shared/topology/index.js';
-import type { Host } from '../../../src/shared/topology/types.js';
-import { temporaryFolder } from '../../support/temporary.js';
-import { sayOpenFailed } from './denied-sshd.js';
+import { distantHost } from './distant-host.js';
 
 const PATIENTLY = { timeout: 10_000 };
-
-/** Connects to a server that opens sessions as slowly as a distant one. */
-async function distantHost(maxSessions = 10, more: Partial<Host> = {}, forwards: boolean | 'denied' = true) {
-  const seen = { logins: [] as string[], commands: [] as string[], sessions: 0, forwards: 0 };
-  const server = new ssh2.Server({ hostKeys: [newKeyPair().private] }, (client) => {
-    client.on('error', () => undefined);
-    client.on('authentication', (context) => {
-      seen.logins.push(
-        context.method === 'publickey' && context.signature !== undefined ? 'signed' : context.method,
-      );
-      if (context.method === 'publickey') context.accept();
-      else context.reject(['publickey']);
-    });
-    client.on('session', (accept, reject) => {
-      if (seen.sessions >= maxSessions) return void reject();
-      seen.sessions += 1;
-      accept().on('exec', (accepted, _reject, { command }) => {
-        seen.commands.push(command);
-        const start = setTimeout(() => {
-          const [channel, child] = [accepted(), spawn('sh', ['-c', command])];
-          client.setMaxListeners(0).once('close', () => child.kill());
-          channel.pipe(child.stdin).on('error', () => undefined);
-          child.stdout.pipe(channel, { end: false });
-          child.stderr.pipe(channel.stderr, { end: false });
-          child.on('close', (code) => {
-            seen.sessions -= 1;
-            channel.exit(code ?? 1);
-            channel.end();
-          });
-        }, 40);
-        client.setMaxListeners(0).once('end', () => clearTimeout(start));
-      });
-    });
-    // Without a handler, ssh2 refuses forwarding as prohibited.
-    if (!forwards) return;
-    if (forwards === 'denied') {
-      sayOpenFailed(client);
-      client.on('tcpip', (_accept, reject) => reject());
-      return;
-    }
-    client.on('tcpip', (accept, reject, { destPort }) => {
-      seen.forwards += 1;
-      const socket = connect(destPort, '127.0.0.1', () => {
-        const channel = accept();
-        socket.off('error', reject).on('error', () => channel.end());
-        channel.pipe(socket).pipe(channel);
-      }).on('error', reject);
-    });
-  });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const folder = realpathSync(temporaryFolder('round-trips-'));
-  const identity = join(folder, 'key');
-  writeFileSync(identity, newKeyPair().private);
-  const prompts = { hostKey: async () => true, secret: async () => null };
-  const pool = createConnector({
-    hosts: [],
-    trustStore: join(folder, 'trust'),
-    knownHosts: [],
-    sshConfig: [],
-    prompts,
-  });
-  onTestFinished(async () => {
-    await pool.close();
-    server.close();
-  });
-  const ssh = sshSettings({
-    port: (server.address() as AddressInfo).port,
-    user: 'ops',
-    identity,
-    agent: false,
-  });
-  const { connection } = await pool.connect({
-    name: 'box',
-    address: '127.0.0.1',
-    advertise: '',
-    ssh,
-    ...more,
-  });
-  return { connection, seen, folder };
-}
 
 it('signs a login without asking whether the key is acceptable', async () => {
   expect((await distantHost()).seen.logins).toEqual(['none', 'signed']);

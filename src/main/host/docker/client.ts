@@ -1,5 +1,4 @@
 /** dockerode over the host's SSH connection; three different errors for three different causes. */
-import type { ClientRequest } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type Docker from 'dockerode';
 import { RaftyardError } from '../../../shared/errors.js';
@@ -7,10 +6,10 @@ import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { keepCase, msg } from '../../../shared/text/index.js';
 import { inTime } from '../../lib/wait.js';
 import { isNoAnswer } from '../no-answer.js';
-import { PooledAgent } from '../ssh/pooled-agent.js';
+import type { SessionUse } from '../ssh/session-budget.js';
 import type { ExecResult } from '../types.js';
+import { DockerAgent, type SharedSessions, StdioAgent } from './agents.js';
 import { explainFailures, isRefusal } from './failures.js';
-import { guardRequest } from './guard.js';
 
 const PING_MS = 8000;
 /** Channels that are opened together with the first: host checks begin with so many requests. */
@@ -24,9 +23,11 @@ export interface DockerTransports {
   /** direct-streamlocal channel to the Engine's socket. */
   readonly openSocket: () => Promise<Duplex>;
   /** `docker system dial-stdio`, with sudo if `root` is true. */
-  readonly openStdio: (program: string, root: boolean) => Promise<Duplex>;
+  readonly openStdio: (program: string, root: boolean, use: SessionUse) => Promise<Duplex>;
+  /** Announces that requests will need sessions, and returns their budget. */
+  readonly expectSessions: () => SharedSessions;
   readonly script: (text: string) => Promise<ExecResult>;
-  /** Whether this user can become root; rejects if the host does not answer. */
+  /** Whether this user can become root; rejects if the host does not answer, or if the password cannot be read. */
   readonly canRoot: () => Promise<boolean>;
 }
 
@@ -34,26 +35,6 @@ const overSocket = new WeakSet<Docker>();
 
 /** Returns whether a client reaches the engine's socket through forwarding, which takes none of sshd's sessions. */
 export const isOverSocket = (docker: Docker): boolean => overSocket.has(docker);
-
-/** Guards each request. */
-class DockerAgent extends PooledAgent {
-  constructor(
-    open: () => Promise<Duplex>,
-    readonly host: string,
-    keepAlive: boolean,
-  ) {
-    super(open, keepAlive);
-  }
-
-  /** Node's internal method through which every request reaches its agent: undeclared, but stable since Node 0.12. */
-  addRequest(request: ClientRequest, ...rest: unknown[]): void {
-    request.once('socket', (socket) => guardRequest(request, socket, this.host));
-    const inherited = Object.getPrototypeOf(PooledAgent.prototype) as {
-      addRequest(this: DockerAgent, request: ClientRequest, ...rest: unknown[]): void;
-    };
-    inherited.addRequest.call(this, request, ...rest);
-  }
-}
 
 async function client(agent: DockerAgent): Promise<Docker> {
   // The agent makes the connection; host and port only satisfy the library.
@@ -178,18 +159,26 @@ export async function openDocker(transports: DockerTransports, pingMs = PING_MS)
       failures.socketRefused = error instanceof Error && isRefusal(error);
       throw error;
     });
-  const socket = new DockerAgent(openSocket, transports.host, true);
+  const socket = new DockerAgent(openSocket, transports.host);
   socket.prepare(FIRST_REQUESTS);
   const direct = await through(socket);
   if (direct !== null) {
     overSocket.add(direct);
     return direct;
   }
+  const sessions = transports.expectSessions();
   const program = await dockerProgram(transports.script);
   if (program !== null) {
-    // An idle stream would take one of sshd's few sessions.
-    const overStdio = (root: boolean) =>
-      through(new DockerAgent(() => transports.openStdio(program, root), transports.host, false), root);
+    const overStdio = (root: boolean) => {
+      const agent = new StdioAgent(
+        (use) => transports.openStdio(program, root, use),
+        transports.host,
+        sessions,
+      );
+      // The attempt as the user usually fails.
+      if (root) agent.prepare(sessions.reusableShare);
+      return through(agent, root);
+    };
     const stdio = (await overStdio(false)) ?? ((await transports.canRoot()) ? await overStdio(true) : null);
     if (stdio !== null) return stdio;
   }

@@ -14,12 +14,14 @@ const SILENCE_MS = { read: 30_000, write: 90_000, pull: 15 * 60_000 };
 const STREAMS =
   /\/(events|attach|stats|wait|build)(\?|$)|\/images\/(create|load|get)|\/images\/.*\/(push|get)(\?|$)|\/exec\/[^/]+\/start|\/logs\?(.*&)?follow=(1|true)/;
 
+export const isStream = (path: string): boolean => STREAMS.test(path);
+
 /** An engine sends nothing about a pull while it queries the registry. */
 const PULL = /\/images\/create(\?|$)/;
 
 /** Ends a request whose response is too large or does not arrive. For a stream, this covers only its start and error responses. */
 export function guardRequest(request: ClientRequest, socket: Duplex, host: string): void {
-  if (!STREAMS.test(request.path)) {
+  if (!isStream(request.path)) {
     bound(request, socket, host, request.method === 'GET' ? SILENCE_MS.read : SILENCE_MS.write);
     return;
   }

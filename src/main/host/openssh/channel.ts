@@ -1,6 +1,6 @@
 /** One channel of a connection that OpenSSH holds, as a stream. */
 import { Duplex, Readable } from 'node:stream';
-import type { SshChannel } from '../ssh/client.js';
+import { CLOSED_BY_HOST, type SshChannel } from '../ssh/client.js';
 import { encoded, type Fields, MESSAGE } from './packets.js';
 
 /** Bytes that the host may send before this side has read them. */
@@ -75,6 +75,7 @@ export class MuxChannel extends Duplex implements SshChannel {
   lost(): void {
     this.#sentClose = true;
     this.#gone = true;
+    this.emit(CLOSED_BY_HOST);
     this.destroy();
   }
 
@@ -157,6 +158,7 @@ export class MuxChannel extends Duplex implements SshChannel {
     this.close();
     this.#gone = true;
     this.line.gone();
+    this.emit(CLOSED_BY_HOST);
     const write = this.#waiting;
     this.#waiting = undefined;
     write?.();

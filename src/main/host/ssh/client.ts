@@ -10,6 +10,9 @@ export interface SshChannel extends Duplex {
   close(): void;
 }
 
+/** The event of a channel that the host has closed. `close` may come earlier, or wait for its output to be read. */
+export const CLOSED_BY_HOST = 'closed-by-host';
+
 /** An authenticated connection. Errors of refused channels have the `reason` of RFC 4254, section 5.1. */
 export interface SshClient {
   exec(command: string, done: Opened<SshChannel>): unknown;

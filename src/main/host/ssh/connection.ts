@@ -4,7 +4,6 @@ import type { IncomingMessage } from 'node:http';
 import { dirname } from 'node:path/posix';
 import { type Duplex, Readable } from 'node:stream';
 import type Docker from 'dockerode';
-import PQueue from 'p-queue';
 import { RaftyardError } from '../../../shared/errors.js';
 import { flushFile } from '../../../shared/shell/flush.js';
 import { keepCase, type Message, msg, type Text } from '../../../shared/text/index.js';
@@ -12,7 +11,6 @@ import type { Host } from '../../../shared/topology/types.js';
 import { endpoint } from '../../../shared/values/index.js';
 import { sha256 } from '../../lib/sha256.js';
 import { DOCKER_SOCKET, openDocker } from '../docker/client.js';
-import { isNoAnswer } from '../no-answer.js';
 import type {
   Doubt,
   ExecOptions,
@@ -41,13 +39,11 @@ import { VerifiedListeners } from './listener.js';
 import { newMark, skipPreface } from './marker-stream.js';
 import { isForwardingRefused, openRelay } from './relay.js';
 import type { Secrets } from './secrets.js';
+import type { SessionUse } from './session-budget.js';
 import { sessionsOf } from './sessions.js';
 import { closeWithoutDelay } from './ssh2-channel.js';
 import { TokenRoutes } from './token-routes.js';
 import { UnmanagedRoutes } from './unmanaged.js';
-
-/** sshd's MaxSessions is 10 by default; the rest is reserved for `docker system dial-stdio` streams and relays. */
-const MAX_EXEC = 6;
 
 /** Arguments: file, mode, size, and the directory to create, or an empty string. The content is read from standard input. */
 export const WRITE_FILE = `
@@ -68,9 +64,11 @@ mv -fT -- "$temporary" "$1" 2>/dev/null || { [ ! -d "$1" ] && mv -f -- "$tempora
 trap - EXIT
 sha256sum < "$1"`;
 
+const isSudoDenied = (error: unknown): boolean =>
+  error instanceof RaftyardError && error.code === 'sudo-denied';
+
 /** @param current returns a live client: the present one, or a new one after the connection was lost */
 export class SshConnection implements HostConnection {
-  readonly #queue = new PQueue({ concurrency: MAX_EXEC });
   #docker: { readonly client: SshClient; readonly docker: Promise<Docker> } | undefined;
   #elevation: { readonly client: SshClient; readonly elevation: Promise<Elevation> } | undefined;
   readonly #transports = new Map<string, HttpTransport>();
@@ -95,15 +93,11 @@ export class SshConnection implements HostConnection {
   }
 
   async exec(argv: readonly string[], options: ExecOptions = {}): Promise<ExecResult> {
-    const result = await this.#queue.add(async () => {
-      const client = await this.current();
-      if (options.moreFollow === true) sessionsOf(client).expectMore();
-      return options.root === undefined || options.root === false
-        ? await runCommand(client, this.host.name, argv, options, null)
-        : await this.#execAsRoot(client, argv, options);
-    });
-    if (result === undefined) throw new RaftyardError('cancelled', msg`cancelled`, { host: this.host.name });
-    return result;
+    const client = await this.current();
+    if (options.moreFollow === true) sessionsOf(client).expectMore();
+    return options.root === undefined || options.root === false
+      ? await runCommand(client, this.host.name, argv, options, null)
+      : await this.#execAsRoot(client, argv, options);
   }
 
   script(
@@ -126,8 +120,7 @@ export class SshConnection implements HostConnection {
     try {
       elevation = await this.#elevate(client);
     } catch (error) {
-      const denied = error instanceof RaftyardError && error.code === 'sudo-denied';
-      if (!denied || options.root !== 'if-possible') throw error;
+      if (!isSudoDenied(error) || options.root !== 'if-possible') throw error;
     }
     return await runCommand(client, this.host.name, argv, options, elevation);
   }
@@ -159,8 +152,7 @@ export class SshConnection implements HostConnection {
     this.#elevation = { client, elevation };
     elevation.catch((error: unknown) => {
       // A refusal is kept for this connection: repeated wrong passwords lock accounts (pam_faillock).
-      const refused = error instanceof RaftyardError && error.code === 'sudo-denied';
-      if (!refused && this.#elevation?.elevation === elevation) this.#elevation = undefined;
+      if (!isSudoDenied(error) && this.#elevation?.elevation === elevation) this.#elevation = undefined;
     });
     try {
       const { result, line } = await this.#runFinding(client, argv, options, resolve);
@@ -284,15 +276,17 @@ export class SshConnection implements HostConnection {
       user: this.user,
       openSocket: () =>
         this.#channel((live, done) => live.openssh_forwardOutStreamLocal(DOCKER_SOCKET, done)),
-      openStdio: (program, root) => this.#dialStdio(program, root),
-      script: (text) => this.script(text),
+      openStdio: (...how) => this.#dialStdio(...how),
+      expectSessions: () => sessionsOf(client).expectBurst(),
+      // Input would take another round trip.
+      script: (text) => this.exec(['sh', '-c', text]),
       canRoot: async () => {
         try {
           await this.#elevate(await this.current());
           return true;
         } catch (error) {
-          if (isNoAnswer(error)) throw error;
-          return false;
+          if (isSudoDenied(error)) return false;
+          throw error;
         }
       },
     });
@@ -303,7 +297,7 @@ export class SshConnection implements HostConnection {
     return await docker;
   }
 
-  async #dialStdio(program: string, root: boolean): Promise<Duplex> {
+  async #dialStdio(program: string, root: boolean, use: SessionUse): Promise<Duplex> {
     const client = await this.current();
     const elevation = root ? await this.#elevate(client) : null;
     // `env` as in every other command: if sudo allowed `docker` without a password, the password line would go to the engine.
@@ -311,7 +305,7 @@ export class SshConnection implements HostConnection {
     const withPassword = elevation?.kind === 'password';
     const [mark, started] = [newMark(), newMark()];
     const command = elevated(argv, elevation, { prompt: '', started });
-    const { channel } = await sessionsOf(client).start(this.host.name, loginShellSafe(command, mark));
+    const { channel } = await sessionsOf(client).start(this.host.name, loginShellSafe(command, mark), use);
     channel.stderr.resume();
     if (withPassword) channel.stdin.write(`${elevation.password}\n`);
     await skipPreface(channel, mark);

@@ -124,8 +124,7 @@ export async function runCommand(
   const mark = newMark();
   const command = loginShellSafe(elevated(['env', 'LC_ALL=C', ...argv], elevation, marks), mark);
   if (options.signal?.aborted === true) throw new RaftyardError('cancelled', msg`cancelled`, { host });
-  options.onSend?.();
-  const session = await sessionsOf(client).start(host, command);
+  const session = await sessionsOf(client).start(host, command, 'command', options);
   const { channel } = session;
   return await new Promise<ExecResult>((resolve, reject) => {
     const stdout = new Collected(options.maxBytes ?? DEFAULT_MAX_BYTES);

@@ -8,7 +8,11 @@ const IDLE_MS = 3000;
 /** Consul allows 200 connections from one address, and applications share loopback with Raftyard. */
 const MAX_IDLE = 12;
 
-const END_OF_IDLE = ['data', 'end', 'close', 'error'];
+const UNWANTED = 'unwanted';
+const END_OF_IDLE = ['data', 'end', 'close', 'error', UNWANTED];
+
+/** Closes a connection if an agent keeps it idle, and returns whether it did. */
+export const closeIfIdle = (socket: Duplex): boolean => socket.emit(UNWANTED);
 
 /**
  * Closes an idle connection when its peer ends it or sends anything, or after a while. Unlike a socket, a channel stays half open.

@@ -69,7 +69,7 @@ export async function openRelay(
     String(port),
     connected,
   ];
-  const session = await sessionsOf(client).start(host, loginShellSafe(commandLine(argv), started));
+  const session = await sessionsOf(client).start(host, loginShellSafe(commandLine(argv), started), 'relay');
   const { channel } = session;
   let stderr = '';
   channel.stderr.on('data', (chunk: Buffer) => {

@@ -1,9 +1,11 @@
-/** Adapts the channels of the ssh2 library. It has no options for this, so a private member is used. Other channels are left as they are. */
+/** Adapts the channels of the ssh2 library. It has no options for this, so private members are used. Other channels are left as they are. */
 import type { Duplex } from 'node:stream';
+import { CLOSED_BY_HOST } from './client.js';
 
 interface Ssh2Channel extends Duplex {
   /** The part of a write that waits for the peer to read. */
   _chunk: Buffer | undefined;
+  readonly incoming: { state: string };
   close(): void;
 }
 
@@ -31,6 +33,19 @@ export function stayOpenAfterEnd(channel: Duplex): void {
   if (!isSsh2Channel(channel)) return;
   const destroy = channel.destroy.bind(channel);
   channel.destroy = () => (streamsEnded(channel) ? channel : destroy());
+}
+
+/** Makes a channel emit {@link CLOSED_BY_HOST}. ssh2's own `close` never comes if the channel was given up with unread output. */
+export function reportCloseByHost(channel: Duplex): void {
+  if (!isSsh2Channel(channel)) return;
+  let { state } = channel.incoming;
+  Object.defineProperty(channel.incoming, 'state', {
+    get: () => state,
+    set(next: string) {
+      state = next;
+      if (next === 'closed') channel.emit(CLOSED_BY_HOST);
+    },
+  });
 }
 
 export const streamsEnded = (channel: Duplex): boolean => channel.readableEnded && channel.writableFinished;
