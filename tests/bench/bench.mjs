@@ -124,6 +124,10 @@ const PARTS = {
     const hosts = await hostsOf(3);
     return await latencyPart(hosts, rangeTopology(RANGE, { image: modernImage(hosts) }), rounds);
   },
+  async sudo(hostsOf, _folder, rounds) {
+    const hosts = await hostsOf(3);
+    return (await import('./lib/sudo.mjs')).sudoPart(hosts, givenImage(hosts), rounds);
+  },
   leader: async (hostsOf, _folder, rounds, rangeTopology) =>
     leaderPart(await hostsOf(3), rangeTopology(RANGE, { firewall: 'leave' }), rounds),
   background: async (hostsOf, _folder, rounds, rangeTopology) =>
