@@ -162,7 +162,7 @@ const SNIPPETS: Readonly<Record<Preset, (setting: Setting) => readonly Snippet[]
       'prom/prometheus',
       ...published(setting, 9090),
       ...(setting.bridged ? ['extra_hosts: ["host.docker.internal:host-gateway"]'] : []),
-      'volumes: ["./prometheus.yml:/etc/prometheus/prometheus.yml:ro"]',
+      'volumes: ["./prometheus.yml:/etc/prometheus/prometheus.yml:ro,z"]',
     ),
     snippet(
       'prometheus.yml',
@@ -198,7 +198,7 @@ const SNIPPETS: Readonly<Record<Preset, (setting: Setting) => readonly Snippet[]
             'VAULT_API_ADDR=http://$$HOST_ADDRESS:8200 exec vault server -config=/etc/vault.hcl',
           )
         : ['entrypoint: [vault, server, -config=/etc/vault.hcl]']),
-      'volumes: ["./vault.hcl:/etc/vault.hcl:ro"]',
+      'volumes: ["./vault.hcl:/etc/vault.hcl:ro,z"]',
     ),
     snippet(
       'vault.hcl',
@@ -224,7 +224,7 @@ const SNIPPETS: Readonly<Record<Preset, (setting: Setting) => readonly Snippet[]
             'sed "s/HOST_ADDRESS/$$HOST_ADDRESS/g" /etc/nomad.hcl > /tmp/nomad.hcl && exec nomad agent -node=$$HOST_NAME -config=/tmp/nomad.hcl',
           )
         : ['entrypoint: [nomad, agent, -config=/etc/nomad.hcl]']),
-      'volumes: ["./nomad.hcl:/etc/nomad.hcl:ro", "./data:/nomad/data"]',
+      'volumes: ["./nomad.hcl:/etc/nomad.hcl:ro,z", "./data:/nomad/data"]',
     ),
     snippet(
       'nomad.hcl',
