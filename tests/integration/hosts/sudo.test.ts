@@ -214,7 +214,7 @@ describe('the right sudo password', () => {
     expect(JSON.stringify(result)).not.toMatch(/SSH (connection|sessions)/);
     await keepBusy(target.topology, 'docker01');
     expect(await refusedSessions('docker01')).toBe(before);
-    await expect.poll(() => dockerHelpers('docker01'), { timeout: 20_000 }).toBe(0);
+    await expect.poll(() => dockerHelpers('docker01'), { timeout: 30_000 }).toBe(0);
   });
 
   it('is named by status if its variable is not set', async () => {

@@ -31,6 +31,9 @@ async function hostWithEngine(maxSessions: number) {
   const host = await distantHost(maxSessions, {}, false);
   const program = `#!/usr/bin/env bash\nexec 3<>/dev/tcp/127.0.0.1/${port}\ncat <&3 &\ncat >&3\nkill $!\n`;
   writeFileSync(join(host.folder, 'docker'), program, { mode: 0o755 });
+  // Whoever runs the tests, the login is not root and has no sudo.
+  writeFileSync(join(host.folder, 'id'), '#!/bin/sh\necho 1000\n', { mode: 0o755 });
+  writeFileSync(join(host.folder, 'sudo'), '#!/bin/sh\necho denied >&2; exit 1\n', { mode: 0o755 });
   const docker = await host.connection.docker();
   const inspect = async (name: string) => (await docker.getContainer(name).inspect()).Id;
   const echo = async (word: string) => (await host.connection.exec(['printf', word])).stdout;

@@ -35,6 +35,8 @@ export class DockerAgent extends PooledAgent {
 
 /** A request that takes longer, such as the stop of a container, lets the next one open another session. */
 const SLOW_MS = 2000;
+/** Longer than for a channel, because a busy host takes seconds to start a session. */
+const IDLE_MS = 10_000;
 /** With `until`, Raftyard asks only for past events. */
 const PAST_EVENTS = /\/events\?(.*&)?until=/;
 const ENDLESS = /\/(events|logs)(\?|$)/;
@@ -51,6 +53,7 @@ export type SharedSessions = Pick<SessionBudget, 'reusableShare' | 'isStarving'>
  * a session of its own. The program ends with its input, so none outlives the SSH connection.
  */
 export class StdioAgent extends DockerAgent {
+  protected override readonly idleMs = IDLE_MS;
   readonly #turns = new PQueue();
 
   constructor(

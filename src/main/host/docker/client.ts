@@ -55,11 +55,16 @@ function works(docker: Docker, withinMs = PING_MS): Promise<boolean | undefined>
   return inTime(withinMs, pinged);
 }
 
+/** Prints the path of the `docker` program, and `needs-root` if the user may not open the socket and has set up no other engine. */
+const FIND_PROGRAM = `${SEARCH_PATH}
+command -v docker
+[ -w ${DOCKER_SOCKET} ] || [ -n "$DOCKER_HOST$DOCKER_CONTEXT$DOCKER_CONFIG" ] || [ -d ~/.docker/contexts ] || echo needs-root`;
+
+const programIn = (output: string): string | null => /^\/.+$/m.exec(output)?.[0] ?? null;
+
 /** Returns the path of a host's `docker` program; null if it has none. An engine works without it. */
-export async function dockerProgram(script: DockerTransports['script']): Promise<string | null> {
-  const { stdout } = await script(`${SEARCH_PATH}\ncommand -v docker`);
-  return /^\/.+$/m.exec(stdout)?.[0] ?? null;
-}
+export const dockerProgram = async (script: DockerTransports['script']): Promise<string | null> =>
+  programIn((await script(FIND_PROGRAM)).stdout);
 
 /** CentOS 7 names its engine dockerd-current. */
 const DIAGNOSE = `${SEARCH_PATH}
@@ -144,13 +149,13 @@ async function diagnosing(agent: DockerAgent, transports: DockerTransports): Pro
 }
 
 /**
- * Connects to the Engine API in the first way that works: the socket through SSH, `docker system dial-stdio` as the user, then as root.
+ * Connects to the Engine API in the first way that works: the socket through SSH, or `docker system dial-stdio` as the user or as root.
  * @throws RaftyardError docker-not-installed, docker-not-running, docker-denied
  */
 export async function openDocker(transports: DockerTransports, pingMs = PING_MS): Promise<Docker> {
   const failures: Failures = {};
-  const through = async (agent: DockerAgent, root = false): Promise<Docker | null> => {
-    const answers = await works(await client(agent), pingMs);
+  const through = async (agent: DockerAgent, withinMs = pingMs, root = false): Promise<Docker | null> => {
+    const answers = await works(await client(agent), withinMs);
     if (root && answers === undefined) failures.rootTimedOut = true;
     return answers ? diagnosing(agent, transports) : null;
   };
@@ -167,7 +172,8 @@ export async function openDocker(transports: DockerTransports, pingMs = PING_MS)
     return direct;
   }
   const sessions = transports.expectSessions();
-  const program = await dockerProgram(transports.script);
+  const { stdout } = await transports.script(FIND_PROGRAM);
+  const program = programIn(stdout);
   if (program !== null) {
     const overStdio = (root: boolean) => {
       const agent = new StdioAgent(
@@ -175,11 +181,13 @@ export async function openDocker(transports: DockerTransports, pingMs = PING_MS)
         transports.host,
         sessions,
       );
-      // The attempt as the user usually fails.
-      if (root) agent.prepare(sessions.reusableShare);
-      return through(agent, root);
+      // The ping must also wait for a session, and for its programs to start.
+      return through(agent, 2 * pingMs, root);
     };
-    const stdio = (await overStdio(false)) ?? ((await transports.canRoot()) ? await overStdio(true) : null);
+    const asUser = () => overStdio(false);
+    const asRoot = async () => ((await transports.canRoot()) ? await overStdio(true) : null);
+    const [likely, other] = /^needs-root$/m.test(stdout) ? [asRoot, asUser] : [asUser, asRoot];
+    const stdio = (await likely()) ?? (await other());
     if (stdio !== null) return stdio;
   }
   throw await diagnose(transports, failures);

@@ -18,7 +18,7 @@ export const closeIfIdle = (socket: Duplex): boolean => socket.emit(UNWANTED);
  * Closes an idle connection when its peer ends it or sends anything, or after a while. Unlike a socket, a channel stays half open.
  * @returns a function that takes the connection back into use; false if it is closed
  */
-function park(socket: Duplex): () => boolean {
+function park(socket: Duplex, idleMs: number): () => boolean {
   let open = true;
   const take = (): boolean => {
     clearTimeout(timer);
@@ -32,7 +32,7 @@ function park(socket: Duplex): () => boolean {
     // A channel emits `close` only a round trip later, and Node would use it until then.
     socket.emit('agentRemove');
   };
-  const timer = setTimeout(close, IDLE_MS).unref();
+  const timer = setTimeout(close, idleMs).unref();
   for (const event of END_OF_IDLE) socket.on(event, close);
   socket.resume();
   return take;
@@ -40,6 +40,7 @@ function park(socket: Duplex): () => boolean {
 
 /** An HTTP agent that reuses its channels, and can open them ahead of need. */
 export class PooledAgent extends ChannelAgent {
+  protected readonly idleMs: number = IDLE_MS;
   readonly #parked = new WeakMap<Duplex, () => boolean>();
   readonly #ahead = new Set<Promise<{ readonly socket: Duplex; readonly take: () => boolean } | null>>();
 
@@ -56,7 +57,8 @@ export class PooledAgent extends ChannelAgent {
       const opening = open()
         .catch(() => null)
         .then((socket) => {
-          if (socket !== null) return { socket: socket.once('agentRemove', forget), take: park(socket) };
+          if (socket !== null)
+            return { socket: socket.once('agentRemove', forget), take: park(socket, this.idleMs) };
           forget();
           return null;
         });
@@ -76,7 +78,7 @@ export class PooledAgent extends ChannelAgent {
 
   override keepSocketAlive(socket: Duplex): boolean {
     if (!socket.readable) return false;
-    this.#parked.set(socket, park(socket));
+    this.#parked.set(socket, park(socket, this.idleMs));
     // Node's method returns whether the socket can be kept; its types omit that.
     return Boolean(super.keepSocketAlive(socket));
   }
