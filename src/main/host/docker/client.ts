@@ -1,5 +1,4 @@
 /** dockerode over the host's SSH connection; three different errors for three different causes. */
-import type { ClientRequest } from 'node:http';
 import type { Duplex } from 'node:stream';
 import type Docker from 'dockerode';
 import { RaftyardError } from '../../../shared/errors.js';
@@ -7,10 +6,10 @@ import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { keepCase, msg } from '../../../shared/text/index.js';
 import { inTime } from '../../lib/wait.js';
 import { isNoAnswer } from '../no-answer.js';
-import { PooledAgent } from '../ssh/pooled-agent.js';
+import type { SessionUse } from '../ssh/session-budget.js';
 import type { ExecResult } from '../types.js';
+import { DockerAgent, type SharedSessions, StdioAgent } from './agents.js';
 import { explainFailures, isRefusal } from './failures.js';
-import { guardRequest } from './guard.js';
 
 const PING_MS = 8000;
 /** Channels that are opened together with the first: host checks begin with so many requests. */
@@ -24,9 +23,11 @@ export interface DockerTransports {
   /** direct-streamlocal channel to the Engine's socket. */
   readonly openSocket: () => Promise<Duplex>;
   /** `docker system dial-stdio`, with sudo if `root` is true. */
-  readonly openStdio: (program: string, root: boolean) => Promise<Duplex>;
+  readonly openStdio: (program: string, root: boolean, use: SessionUse) => Promise<Duplex>;
+  /** Announces that requests will need sessions, and returns their budget. */
+  readonly expectSessions: () => SharedSessions;
   readonly script: (text: string) => Promise<ExecResult>;
-  /** Whether this user can become root; rejects if the host does not answer. */
+  /** Whether this user can become root; rejects if the host does not answer, or if the password cannot be read. */
   readonly canRoot: () => Promise<boolean>;
 }
 
@@ -34,26 +35,6 @@ const overSocket = new WeakSet<Docker>();
 
 /** Returns whether a client reaches the engine's socket through forwarding, which takes none of sshd's sessions. */
 export const isOverSocket = (docker: Docker): boolean => overSocket.has(docker);
-
-/** Guards each request. */
-class DockerAgent extends PooledAgent {
-  constructor(
-    open: () => Promise<Duplex>,
-    readonly host: string,
-    keepAlive: boolean,
-  ) {
-    super(open, keepAlive);
-  }
-
-  /** Node's internal method through which every request reaches its agent: undeclared, but stable since Node 0.12. */
-  addRequest(request: ClientRequest, ...rest: unknown[]): void {
-    request.once('socket', (socket) => guardRequest(request, socket, this.host));
-    const inherited = Object.getPrototypeOf(PooledAgent.prototype) as {
-      addRequest(this: DockerAgent, request: ClientRequest, ...rest: unknown[]): void;
-    };
-    inherited.addRequest.call(this, request, ...rest);
-  }
-}
 
 async function client(agent: DockerAgent): Promise<Docker> {
   // The agent makes the connection; host and port only satisfy the library.
@@ -74,11 +55,16 @@ function works(docker: Docker, withinMs = PING_MS): Promise<boolean | undefined>
   return inTime(withinMs, pinged);
 }
 
+/** Prints the path of the `docker` program, and `needs-root` if the user may not open the socket and has set up no other engine. */
+const FIND_PROGRAM = `${SEARCH_PATH}
+command -v docker
+[ -w ${DOCKER_SOCKET} ] || [ -n "$DOCKER_HOST$DOCKER_CONTEXT$DOCKER_CONFIG" ] || [ -d ~/.docker/contexts ] || echo needs-root`;
+
+const programIn = (output: string): string | null => /^\/.+$/m.exec(output)?.[0] ?? null;
+
 /** Returns the path of a host's `docker` program; null if it has none. An engine works without it. */
-export async function dockerProgram(script: DockerTransports['script']): Promise<string | null> {
-  const { stdout } = await script(`${SEARCH_PATH}\ncommand -v docker`);
-  return /^\/.+$/m.exec(stdout)?.[0] ?? null;
-}
+export const dockerProgram = async (script: DockerTransports['script']): Promise<string | null> =>
+  programIn((await script(FIND_PROGRAM)).stdout);
 
 /** CentOS 7 names its engine dockerd-current. */
 const DIAGNOSE = `${SEARCH_PATH}
@@ -163,13 +149,13 @@ async function diagnosing(agent: DockerAgent, transports: DockerTransports): Pro
 }
 
 /**
- * Connects to the Engine API in the first way that works: the socket through SSH, `docker system dial-stdio` as the user, then as root.
+ * Connects to the Engine API in the first way that works: the socket through SSH, or `docker system dial-stdio` as the user or as root.
  * @throws RaftyardError docker-not-installed, docker-not-running, docker-denied
  */
 export async function openDocker(transports: DockerTransports, pingMs = PING_MS): Promise<Docker> {
   const failures: Failures = {};
-  const through = async (agent: DockerAgent, root = false): Promise<Docker | null> => {
-    const answers = await works(await client(agent), pingMs);
+  const through = async (agent: DockerAgent, withinMs = pingMs, root = false): Promise<Docker | null> => {
+    const answers = await works(await client(agent), withinMs);
     if (root && answers === undefined) failures.rootTimedOut = true;
     return answers ? diagnosing(agent, transports) : null;
   };
@@ -178,19 +164,30 @@ export async function openDocker(transports: DockerTransports, pingMs = PING_MS)
       failures.socketRefused = error instanceof Error && isRefusal(error);
       throw error;
     });
-  const socket = new DockerAgent(openSocket, transports.host, true);
+  const socket = new DockerAgent(openSocket, transports.host);
   socket.prepare(FIRST_REQUESTS);
   const direct = await through(socket);
   if (direct !== null) {
     overSocket.add(direct);
     return direct;
   }
-  const program = await dockerProgram(transports.script);
+  const sessions = transports.expectSessions();
+  const { stdout } = await transports.script(FIND_PROGRAM);
+  const program = programIn(stdout);
   if (program !== null) {
-    // An idle stream would take one of sshd's few sessions.
-    const overStdio = (root: boolean) =>
-      through(new DockerAgent(() => transports.openStdio(program, root), transports.host, false), root);
-    const stdio = (await overStdio(false)) ?? ((await transports.canRoot()) ? await overStdio(true) : null);
+    const overStdio = (root: boolean) => {
+      const agent = new StdioAgent(
+        (use) => transports.openStdio(program, root, use),
+        transports.host,
+        sessions,
+      );
+      // The ping must also wait for a session, and for its programs to start.
+      return through(agent, 2 * pingMs, root);
+    };
+    const asUser = () => overStdio(false);
+    const asRoot = async () => ((await transports.canRoot()) ? await overStdio(true) : null);
+    const [likely, other] = /^needs-root$/m.test(stdout) ? [asRoot, asUser] : [asUser, asRoot];
+    const stdio = (await likely()) ?? (await other());
     if (stdio !== null) return stdio;
   }
   throw await diagnose(transports, failures);
