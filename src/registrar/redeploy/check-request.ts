@@ -2,6 +2,7 @@
 import { request as httpRequest } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { CheckDefinition } from '../../shared/capabilities/registrar/labels/types.js';
+import { durationMs } from '../../shared/values/duration.js';
 
 export type HttpCheck = CheckDefinition & { readonly HTTP: string };
 
@@ -10,19 +11,25 @@ export interface CheckResponse {
   readonly location: string | undefined;
 }
 
-export const RESPONSE_MS = 5000;
+/** For a check without a timeout, as in Consul. */
+export const RESPONSE_MS = 10_000;
+const LONGEST_RESPONSE_MS = 5 * 60_000;
+/** Some applications exempt the agent from a login or a redirect by these. */
+const AGENT_HEADERS = { 'User-Agent': 'Consul Health Check', Accept: 'text/plain, text/*, */*' };
 
 /**
  * Sends one request, and closes the connection when the headers have arrived.
- * @throws if they do not arrive in time
+ * @throws if they do not arrive within the check's timeout
  */
-export function requestCheck({ HTTP, Method = 'GET', Header = {} }: HttpCheck): Promise<CheckResponse> {
+export function requestCheck(check: HttpCheck): Promise<CheckResponse> {
+  const { HTTP, Method = 'GET', Header = {}, Timeout = '' } = check;
+  const limitMs = Math.min(durationMs(Timeout) ?? RESPONSE_MS, LONGEST_RESPONSE_MS);
   const request = HTTP.startsWith('https:') ? httpsRequest : httpRequest;
   const headers = Object.fromEntries(Object.entries(Header).map(([name, values]) => [name, values.join()]));
   return new Promise((resolve, reject) => {
     const outgoing = request(HTTP, {
       method: Method,
-      headers,
+      headers: { ...AGENT_HEADERS, ...headers },
       agent: false,
       // The request has no secret, and the registrar lacks the certificate authorities that the agent may trust.
       rejectUnauthorized: false,
@@ -31,8 +38,8 @@ export function requestCheck({ HTTP, Method = 'GET', Header = {} }: HttpCheck): 
     });
     // The socket's own timeout would begin again with each byte.
     const deadline = setTimeout(
-      () => outgoing.destroy(new Error(`no response within ${RESPONSE_MS / 1000} s`)),
-      RESPONSE_MS,
+      () => outgoing.destroy(new Error(`no response within ${limitMs / 1000} s`)),
+      limitMs,
     );
     outgoing.on('response', (response) => {
       resolve({ status: response.statusCode ?? 0, location: response.headers.location });

@@ -31,7 +31,7 @@ const STATUSES: readonly CheckStatus[] = ['passing', 'warning', 'critical'];
 
 const isDuration = (text: string): boolean => (durationMs(text) ?? 0) > 0;
 /** Without the slash, a value such as `@example.com` would send the agent's request to another host. */
-const isPath = (text: string): boolean =>
+export const isPath = (text: string): boolean =>
   /^\/[^\s\p{Cc}]{0,2047}$/u.test(text) && !/%(?![\da-f]{2})/i.test(text);
 const isMethod = (text: string): boolean => /^[A-Za-z]{1,20}$/.test(text);
 const isFailureCount = (text: string): boolean => /^([1-9]|10)$/.test(text);
@@ -80,9 +80,11 @@ export const checkType = (settings: PortSettings): string | undefined =>
 /**
  * Returns the fields that make a check look like a visitor's request through a proxy. It follows no redirect, which would lead through
  * that proxy to any instance.
+ * @param scheme that of the check
+ * @param visited the scheme with which the visitor has reached the proxy
  */
-const asVisitor = (host: string, scheme: string): Partial<CheckDefinition> => ({
-  Header: { Host: [host], 'X-Forwarded-Proto': ['https'] },
+export const asVisitor = (host: string, scheme: string, visited = 'https'): Partial<CheckDefinition> => ({
+  Header: { Host: [host], 'X-Forwarded-Proto': [visited] },
   DisableRedirects: true,
   ...(scheme === 'https' ? { TLSServerName: withoutPort(host) } : {}),
 });

@@ -17,6 +17,9 @@ export const labelCheckId = (serviceId: string): string => `service:${serviceId}
 /** Returns the ID of the check that mirrors the container's HEALTHCHECK. */
 export const healthCheckId = (serviceId: string): string => `docker-health:${serviceId}`;
 
+/** Returns the ID of the check that keeps an instance out of DNS while its agent may be getting its answers from elsewhere. */
+export const unconfirmedCheckId = (serviceId: string): string => `unconfirmed:${serviceId}`;
+
 /** Returns the IDs of the containers for which the registrar registered services, given the metadata of each service. */
 export const registeredContainers = (
   metas: readonly Parameters<typeof containerOfService>[0][],

@@ -6,6 +6,13 @@ export interface PortBinding {
   readonly HostPort?: string;
 }
 
+/** A container's place in one of Docker's networks. An address that it lacks is empty. */
+interface NetworkEndpoint {
+  readonly Gateway?: string;
+  readonly IPAddress?: string;
+  readonly GlobalIPv6Address?: string;
+}
+
 /** What a Swarm task belongs to; `unknown` if no manager answered. */
 export type SwarmMode = 'service' | 'job' | 'unknown';
 
@@ -44,7 +51,7 @@ export interface InspectedContainer {
   };
   readonly NetworkSettings?: {
     readonly Ports?: Readonly<Record<string, readonly PortBinding[] | null>> | null;
-    readonly Networks?: Readonly<Record<string, { readonly Gateway?: string } | null>> | null;
+    readonly Networks?: Readonly<Record<string, NetworkEndpoint | null>> | null;
   };
 }
 
