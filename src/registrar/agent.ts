@@ -27,6 +27,8 @@ export interface AgentCheck {
   readonly Notes?: string;
   /** Such as `http`; absent before Consul 1.6.2. */
   readonly Type?: string;
+  /** Empty for a TTL check; absent in Consul 1.8.7. */
+  readonly Interval?: string;
 }
 
 export interface AgentState {
@@ -97,6 +99,7 @@ export class ConsulAgent {
       },
       register: (service: ServiceDefinition) => call('PUT', 'agent/service/register', service),
       deregister: (id: string) => call('PUT', `agent/service/deregister/${encodeURIComponent(id)}`),
+      deregisterCheck: (id: string) => call('PUT', `agent/check/deregister/${encodeURIComponent(id)}`),
       /** The output stays empty: a HEALTHCHECK may print secrets, and each new text would be a Raft write. */
       updateCheck: (id: string, status: CheckStatus) =>
         call('PUT', `agent/check/update/${encodeURIComponent(id)}`, { Status: status }),

@@ -4,6 +4,7 @@ import {
   healthCheckId,
   labelCheckId,
   REVISION_META,
+  unconfirmedCheckId,
 } from '../shared/capabilities/registrar/labels/ownership.js';
 import type { CheckStatus, ServiceDefinition } from '../shared/capabilities/registrar/labels/types.js';
 import type { AgentService, AgentState } from './agent.js';
@@ -11,6 +12,8 @@ import type { AgentService, AgentState } from './agent.js';
 /** One write to the agent, for the service `id` of `container`. */
 export type Change = { readonly container: string; readonly id: string } & (
   | { readonly kind: 'deregister' }
+  /** Removes the check of {@link unconfirmedCheckId}. */
+  | { readonly kind: 'confirm' }
   | { readonly kind: 'register'; readonly service: ServiceDefinition }
   | { readonly kind: 'health'; readonly status: CheckStatus }
 );
@@ -83,13 +86,15 @@ export function differences(
     const isKept =
       holder === container && !outdated.has(id) && own.every((checkId) => wants(checkId) || !has(checkId));
     if (isKept) kept.add(id);
-    if (
-      !isKept ||
-      found === undefined ||
-      !isSame(service, found) ||
-      own.some((checkId) => wants(checkId) && !has(checkId))
-    )
-      (isKept ? updates : registrations).push({ kind: 'register', container, id, service });
+    const isCurrent =
+      isKept &&
+      found !== undefined &&
+      isSame(service, found) &&
+      service.Checks.every(({ CheckID }) => has(CheckID));
+    if (!isCurrent) (isKept ? updates : registrations).push({ kind: 'register', container, id, service });
+    // Only once the agent has the check that was confirmed.
+    else if (has(unconfirmedCheckId(id)) && !wants(unconfirmedCheckId(id)))
+      health.push({ kind: 'confirm', container, id });
 
     const status = service.Checks.find(({ CheckID }) => CheckID === healthCheckId(id))?.Status;
     const mirror = checks.get(healthCheckId(id));

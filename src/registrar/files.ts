@@ -49,7 +49,10 @@ export function settingsReader(path: string): () => RegistrarSettings {
 }
 
 /** Replaces a file, so that a reader never sees half of it. */
-export function writeState(path: string, state: RegistrarStatus | ContainerExits | readonly string[]): void {
+export function writeState(
+  path: string,
+  state: RegistrarStatus | ContainerExits | readonly string[] | { readonly updatedAt: number },
+): void {
   writeFileSync(`${path}.new`, `${JSON.stringify(state)}\n`);
   renameSync(`${path}.new`, path);
 }
@@ -69,6 +72,9 @@ export function readExits(path: string): ContainerExits {
 
 export const portsFile = ({ statusFile }: RegistrarSettings): string =>
   join(dirname(statusFile), 'ports.json');
+
+export const updateFile = ({ statusFile }: RegistrarSettings): string =>
+  join(dirname(statusFile), 'update.json');
 
 export const guardPipeFile = ({ statusFile }: RegistrarSettings): string =>
   join(dirname(statusFile), GUARD_PIPE);

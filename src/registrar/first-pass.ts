@@ -4,21 +4,27 @@
  * short interval, and again with its own once it has passed. Consul keeps the status of a check that is registered again.
  */
 import { containerOfService, labelCheckId } from '../shared/capabilities/registrar/labels/ownership.js';
-import type { InspectedContainer, ServiceDefinition } from '../shared/capabilities/registrar/labels/types.js';
+import type {
+  CheckDefinition,
+  InspectedContainer,
+  ServiceDefinition,
+} from '../shared/capabilities/registrar/labels/types.js';
 import { durationMs } from '../shared/values/duration.js';
 import type { AgentState } from './agent.js';
 
 /** The shortest interval that Consul accepts. */
 export const SHORT_INTERVAL_MS = 1000;
+/** As an interval or a TTL, ten years keep the agent from acting. */
+export const NEVER = '87600h';
 /** An instance that has not passed after this long gets its own interval. */
 const LONGEST_WAIT_MS = 5 * 60_000;
 
-/** Returns whether a service starts as critical, and has a check that Consul runs less often than it could. */
+/** Returns whether Consul runs a check less often than it could. */
+const isSlow = ({ Interval = '' }: CheckDefinition): boolean =>
+  (durationMs(Interval) ?? 0) > SHORT_INTERVAL_MS;
+
 const startsSlowly = ({ Checks }: ServiceDefinition): boolean =>
-  Checks.some(
-    ({ Interval = '', Status = 'critical' }) =>
-      Status === 'critical' && (durationMs(Interval) ?? 0) > SHORT_INTERVAL_MS,
-  );
+  Checks.some((check) => isSlow(check) && (check.Status ?? 'critical') === 'critical');
 
 /** Such a check would keep the result from before a restart of its container through several failures. */
 const toleratesFailures = ({ Checks }: ServiceDefinition): boolean =>
@@ -27,7 +33,9 @@ const toleratesFailures = ({ Checks }: ServiceDefinition): boolean =>
 export const withShortInterval = (service: ServiceDefinition): ServiceDefinition => ({
   ...service,
   Checks: service.Checks.map((check) =>
-    check.Interval === undefined ? check : { ...check, Interval: `${SHORT_INTERVAL_MS}ms` },
+    check.Interval === undefined || check.Interval === NEVER
+      ? check
+      : { ...check, Interval: `${SHORT_INTERVAL_MS}ms` },
   ),
 });
 
@@ -59,6 +67,12 @@ export interface FirstPassState {
 
 export class FirstPasses {
   #runs = new Map<string, Run>();
+  #mayHaveRestarted = false;
+
+  /** Call when the agent may have restarted. It then loads every check as critical. */
+  reconnected(): void {
+    this.#mayHaveRestarted = true;
+  }
 
   /** Records that the agent no longer has a service, or any result of its check. */
   deregistered(id: string): void {
@@ -77,7 +91,7 @@ export class FirstPasses {
     const holders = new Map(agent.services.map(({ ID, Meta }) => [ID, containerOfService(Meta)]));
     const checks = new Map(agent.checks.map((check) => [check.CheckID, check]));
     const runs = new Map<string, Run>();
-    for (const service of wanted.filter((one) => startsSlowly(one) || toleratesFailures(one))) {
+    for (const service of wanted.filter((one) => one.Checks.some(isSlow) || toleratesFailures(one))) {
       const { ID, Meta } = service;
       const container = containerOfService(Meta) ?? '';
       const startedAt = starts.get(container) ?? '';
@@ -89,7 +103,13 @@ export class FirstPasses {
       const run =
         last?.key === key
           ? last
-          : { key, shortUntil: since + LONGEST_WAIT_MS, wasHealthy: false, isOutdated: last !== undefined };
+          : {
+              key,
+              shortUntil: startsSlowly(service) ? since + LONGEST_WAIT_MS : 0,
+              wasHealthy: false,
+              isOutdated: last !== undefined,
+            };
+      if (this.#mayHaveRestarted && run.wasHealthy) run.shortUntil = now + LONGEST_WAIT_MS;
       if (check === undefined) {
         // A healthy service is missing if the agent lost its data. One that Consul removed for being critical gets no new wait.
         if (run.wasHealthy) run.shortUntil = now + LONGEST_WAIT_MS;
@@ -98,10 +118,11 @@ export class FirstPasses {
       run.wasHealthy = check !== undefined && !run.isOutdated && check.Status !== 'critical';
       // Before 1.6.0, Consul limits a check's timeout to its interval, which would fail a slow check. Those versions report no type.
       const limitsTimeout = check !== undefined && check.Type === undefined;
-      if (run.wasHealthy || limitsTimeout || !startsSlowly(service)) run.shortUntil = 0;
+      if (run.wasHealthy || limitsTimeout || !service.Checks.some(isSlow)) run.shortUntil = 0;
       runs.set(ID, run);
     }
     this.#runs = runs;
+    this.#mayHaveRestarted = false;
     const idsOf = (isIncluded: (run: Run) => boolean): Set<string> =>
       new Set([...runs].flatMap(([id, run]) => (isIncluded(run) ? id : [])));
     return { waiting: idsOf((run) => now < run.shortUntil), outdated: idsOf((run) => run.isOutdated) };

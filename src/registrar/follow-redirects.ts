@@ -25,6 +25,8 @@ export interface Resolution {
    * - `endless`: its redirects do not end, or cannot be followed. The check is then the labeled one.
    */
   readonly outcome: 'passes' | 'fails' | 'missing' | 'endless';
+  /** Set if the last request got no response. */
+  readonly isSilent?: true;
 }
 
 /** Returns whether only another path can make a check pass. */
@@ -80,8 +82,8 @@ async function follow(labeled: HttpCheck, request: RequestCheck): Promise<Resolu
   const asked = new Set<string>();
   for (let check: HttpCheck | undefined = labeled; check !== undefined && asked.size <= MAX_REDIRECTS; ) {
     asked.add(requestOf(check));
-    const response = await request(check).catch(() => undefined);
-    if (response === undefined) return { check, outcome: 'fails' };
+    const response: CheckResponse | undefined = await request(check).catch(() => undefined);
+    if (response === undefined) return { check, outcome: 'fails', isSilent: true };
     const { status } = response;
     if (isAccepted(status)) return { check, outcome: 'passes' };
     if (!REDIRECTS.includes(status))

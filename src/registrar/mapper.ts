@@ -4,11 +4,18 @@ import { isOnLocalBridge } from '../shared/capabilities/registrar/labels/bridges
 import { type MappingCache, mapContainers } from '../shared/capabilities/registrar/labels/mapping.js';
 import { REVISION_META } from '../shared/capabilities/registrar/labels/ownership.js';
 import type { RegistrarSettings } from '../shared/capabilities/registrar/labels/settings.js';
-import type { InspectedContainer, ServiceDefinition } from '../shared/capabilities/registrar/labels/types.js';
+import type {
+  HostOptions,
+  InspectedContainer,
+  ServiceDefinition,
+} from '../shared/capabilities/registrar/labels/types.js';
 import { withWholeOutput } from './check-output.js';
 import { withShortInterval } from './first-pass.js';
 import { readInterfaces } from './interfaces.js';
 import type { UnknownFields } from './unknown-fields.js';
+
+/** The settings file, and what the registrar has recorded itself. */
+export type HostSettings = RegistrarSettings & Pick<HostOptions, 'updatedAt'>;
 
 const isBridged = (address: string): boolean => isOnLocalBridge(address, readInterfaces());
 
@@ -24,9 +31,10 @@ function withRevision(service: ServiceDefinition, token = ''): ServiceDefinition
 
 export class Mapper {
   readonly #mappings: MappingCache = new WeakMap();
+  readonly #replacedMappings: MappingCache = new WeakMap();
   readonly #revised = new WeakMap<ServiceDefinition, ServiceDefinition>();
 
-  constructor(readonly settings: RegistrarSettings) {}
+  constructor(readonly settings: HostSettings) {}
 
   /** Returns the services with their revisions. @param registered IDs of the containers that have a service at the agent */
   services(
@@ -42,7 +50,13 @@ export class Mapper {
       });
   }
 
-  /** Returns a service that no container defines, with its revision. */
+  /** Returns the services that the containers would have if they were created now, without revisions. */
+  replacements(running: readonly InspectedContainer[]): ServiceDefinition[] {
+    const options = { ...this.settings, isBridged, updatedAt: 0 };
+    return mapContainers(running, options, this.#replacedMappings).flatMap(({ services }) => services);
+  }
+
+  /** Returns a service that no container defines in this form, with its revision. */
   revised(service: ServiceDefinition): ServiceDefinition {
     return withRevision(service, this.settings.token);
   }

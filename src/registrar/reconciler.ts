@@ -6,26 +6,29 @@ import {
   healthCheckId,
   labelCheckId,
   registeredContainers,
+  unconfirmedCheckId,
 } from '../shared/capabilities/registrar/labels/ownership.js';
-import type { RegistrarSettings } from '../shared/capabilities/registrar/labels/settings.js';
 import { PASS_INTERVAL_MS } from '../shared/capabilities/registrar/labels/status.js';
 import type { RuntimeReason, ServiceDefinition } from '../shared/capabilities/registrar/labels/types.js';
 import { isClaimId } from '../shared/values/claims.js';
 import type { AgentApi, AgentState } from './agent.js';
 import type { Containers, ContainerView } from './containers.js';
 import { type Change, type Differences, differences } from './differences.js';
-import { FirstPasses, SHORT_INTERVAL_MS, startingCritical } from './first-pass.js';
+import { startingCritical } from './first-pass.js';
 import { HttpError } from './http.js';
-import { Mapper } from './mapper.js';
+import { type HostSettings, Mapper } from './mapper.js';
+import type { Network } from './network.js';
 import type { Hold } from './redeploy/hold.js';
 import { type Instance, instancesOf } from './redeploy/instances.js';
-import { UnknownFields } from './unknown-fields.js';
+import { WantedServices } from './wanted.js';
 
 /** How long a pass waits for inspections. One that takes longer starts another pass. */
 const INSPECTION_WAIT_MS = 50;
 /** After this long, a pass stops writing and the next one reads again. */
 const WRITING_MS = 1000;
 const FIRST_RETRY_MS = 250;
+/** A restarted agent refuses every token until it has rejoined. For this long, a growing delay would only keep instances out of DNS. */
+const REJOINING_MS = 60_000;
 const RENEWAL_MS = (HEALTH_TTL_MINUTES / 6) * 60_000;
 const CATALOG_INTERVAL_MS = 5 * 60_000;
 
@@ -51,8 +54,7 @@ type WriteResult = 'written' | 'unknown-field' | 'denied' | 'refused';
 const keyOf = ({ kind, container, id }: Change): string => `${kind} ${container} ${id}`;
 
 export class Reconciler {
-  readonly #firstPasses = new FirstPasses();
-  readonly #unknownFields = new UnknownFields();
+  readonly #wanted: WantedServices;
   #mapper: Mapper | undefined;
   #refusals = new Map<string, Refusal>();
   /** When each health check was last updated, by {@link keyOf}. */
@@ -60,12 +62,18 @@ export class Reconciler {
   /** Checks that were critical in the last pass. */
   #critical = new Set<string>();
   #catalogDueAt = 0;
+  #rejoinsUntil = 0;
   #isInterrupted = false;
 
+  /** @param wake starts a pass */
   constructor(
     private readonly log: (line: string) => void,
     private readonly holds: ReadonlySet<Hold>,
-  ) {}
+    network: Network,
+    wake: () => void,
+  ) {
+    this.#wanted = new WantedServices(network, wake);
+  }
 
   /** Ends the current pass after its current write, so that a deregistration does not wait for a long series of registrations. */
   interrupt(): void {
@@ -75,13 +83,20 @@ export class Reconciler {
   /** Clears the cached agent state, since the agent may have restarted or the token may have changed. */
   reset(): void {
     this.#refusals.clear();
-    this.#unknownFields.forget();
+    this.#wanted.unknownFields.forget();
+    this.#wanted.firstPasses.reconnected();
     this.#catalogDueAt = 0;
+  }
+
+  /** Call when the agent has closed a connection. */
+  disconnected(): void {
+    this.#rejoinsUntil = performance.now() + REJOINING_MS;
+    this.reset();
   }
 
   /** @throws if the agent cannot be read or does not answer; a refused write is part of the result instead */
   async pass(
-    settings: RegistrarSettings,
+    settings: HostSettings,
     containers: Pick<Containers, 'settled' | 'view'>,
     agent: AgentApi,
   ): Promise<PassResult> {
@@ -97,16 +112,11 @@ export class Reconciler {
     const holds = [...this.holds];
     const services = holds.reduce((left, hold) => hold.apply(left), defined).map(({ service }) => service);
     const claims = holds.flatMap((hold) => hold.claims(defined, settings.address));
-    const { waiting, outdated } = this.#firstPasses.update(services, view.running, state, Date.now());
-    const outputs = new Map(state.checks.map(({ CheckID, Output }) => [CheckID, Output]));
-    const fitted = services
-      .map((one) => mapper.withKnownFields(one, this.#unknownFields))
-      .map((one) => mapper.withWholeOutput(one, outputs.get(labelCheckId(one.ID))));
-    const wanted = fitted.map((one) => (waiting.has(one.ID) ? mapper.withShortInterval(one) : one));
+    const wanted = this.#wanted.update(mapper, services, view.running, state);
     const found = differences(
-      [...claims.map((claim) => mapper.revised(claim)), ...wanted],
+      [...claims.map((claim) => mapper.revised(claim)), ...wanted.services],
       view.unsettled,
-      outdated,
+      wanted.outdated,
       state,
     );
     const writes = this.#due(found);
@@ -133,16 +143,14 @@ export class Reconciler {
     const retries = [...this.#refusals.values()].map(({ retryAt }) =>
       Math.max(0, retryAt - performance.now()),
     );
-    const delays = [...retries, ...(writes.length === 0 ? [] : [isComplete ? 1000 : 0])];
-    // No event reports that a check has passed. DNS does not wait for this pass; only the check's own interval does.
-    if (waiting.size > 0) delays.push(2 * SHORT_INTERVAL_MS);
+    const delays = [...retries, ...wanted.delays, ...(writes.length === 0 ? [] : [isComplete ? 1000 : 0])];
     const missing = [...this.#refusals.values()].filter(
       ({ change }) => change.kind === 'register' && !isClaimId(change.id),
     ).length;
     return {
       isComplete,
       nextInMs: delays.length === 0 ? undefined : Math.min(...delays),
-      services: wanted.length - found.taken.length - missing,
+      services: wanted.services.length - found.taken.length - missing,
       containers: this.#reasons(settings, view, defined, found),
     };
   }
@@ -173,26 +181,29 @@ export class Reconciler {
       if (change.kind === 'health') {
         await agent.updateCheck(healthCheckId(change.id), change.status);
         this.#renewedAt.set(key, performance.now());
+      } else if (change.kind === 'confirm') {
+        await agent.deregisterCheck(unconfirmedCheckId(change.id));
       } else if (change.kind === 'register') {
         await agent.register(this.#withoutInitialStatus(change.service));
         if (!isClaimId(change.id)) this.log(`registered ${change.id} as ${change.service.Name}`);
       } else {
         await agent.deregister(change.id);
         this.#critical.delete(labelCheckId(change.id));
-        this.#firstPasses.deregistered(change.id);
+        this.#wanted.firstPasses.deregistered(change.id);
         this.log(`deregistered ${change.id}`);
       }
       this.#refusals.delete(key);
       return 'written';
     } catch (error) {
       if (!(error instanceof HttpError)) throw error;
-      const field = this.#unknownFields.learnFrom(error);
+      const field = this.#wanted.unknownFields.learnFrom(error);
       if (field !== undefined) {
         this.log(`this version of Consul does not know ${field}, so checks are registered without it`);
         return 'unknown-field';
       }
       const last = this.#refusals.get(key);
-      const delay = Math.min(last === undefined ? FIRST_RETRY_MS : last.delay * 2, PASS_INTERVAL_MS);
+      const backsOff = last !== undefined && performance.now() >= this.#rejoinsUntil;
+      const delay = backsOff ? Math.min(last.delay * 2, PASS_INTERVAL_MS) : FIRST_RETRY_MS;
       this.#refusals.set(key, { change, detail: error.message, delay, retryAt: performance.now() + delay });
       if (last?.detail !== error.message)
         this.log(`Consul refused a change of ${change.id}: ${error.message}`);
@@ -222,7 +233,7 @@ export class Reconciler {
   }
 
   #reasons(
-    settings: RegistrarSettings,
+    settings: HostSettings,
     view: ContainerView,
     defined: readonly Instance[],
     { taken }: Differences,
@@ -233,9 +244,12 @@ export class Reconciler {
     };
     for (const { id, services } of mapContainers(view.stopping, settings))
       if (services.length > 0) add(id, { code: 'stopping' });
-    for (const { service, container } of defined)
+    for (const { service, container } of defined) {
       if ([...this.holds].some((hold) => hold.replaces(service.Name)))
         add(container.id, { code: 'redeploying', id: service.ID });
+      const reason = this.#wanted.reasonFor(service.ID);
+      if (reason !== undefined) add(container.id, reason);
+    }
     for (const [id, detail] of view.errors) add(id, { code: 'unreadable', detail });
     for (const { container, id } of taken) add(container, { code: 'id-taken', id });
     for (const { change, detail } of this.#refusals.values())

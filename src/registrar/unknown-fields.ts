@@ -3,6 +3,7 @@
  * and names the field. The registrar learns from that, because its token may not read the agent's version.
  */
 import type { CheckDefinition, ServiceDefinition } from '../shared/capabilities/registrar/labels/types.js';
+import type { AgentState } from './agent.js';
 import type { HttpError } from './http.js';
 
 /** A check still works without these. The versions are from Consul's changelog. */
@@ -23,6 +24,11 @@ export class UnknownFields {
     if (status !== 400 || field === undefined || this.#fields.has(field)) return undefined;
     this.#fields.add(field);
     return field;
+  }
+
+  /** Consul before 1.7.0 ignores `DisableRedirects` without a word. Only an agent that reports its checks' intervals is surely newer. */
+  mayFollowRedirects({ checks }: AgentState): boolean {
+    return this.#fields.has('DisableRedirects') || checks.every(({ Interval }) => Interval === undefined);
   }
 
   /** Call when the agent may have restarted, perhaps with another version. */

@@ -1,6 +1,6 @@
 /** Finds what would make a failing HTTP check pass, from the agent's output. It has no messages, so that `redeploy` can use it too. */
 
-/** `set-host`: add `SERVICE_CHECK_HTTP_HOST`. `change-path`: that label is set, and the check needs a path that answers 200. */
+/** `set-host`: add `SERVICE_CHECK_HTTP_HOST`. `change-path`: the check needs a path that answers 200. */
 export type CheckRemedy = 'set-host' | 'change-path';
 
 export interface HttpCheckForm {
@@ -30,7 +30,9 @@ export function checkRemedy(output: string, { isHttps, hasHost }: HttpCheckForm)
   const status = RESPONSE.exec(output)?.[1] ?? '';
   const refusesHost = status === '400' || status === '421';
   const followedToHttps = !isHttps && FAILED_HTTPS_REQUEST.test(output);
+  // The registrar has found no end to the redirects.
+  if (status.startsWith('3')) return 'change-path';
   if (!hasHost) return refusesHost || followedToHttps ? 'set-host' : undefined;
   // An older agent follows redirects in spite of the label.
-  return status.startsWith('3') || followedToHttps ? 'change-path' : undefined;
+  return followedToHttps ? 'change-path' : undefined;
 }

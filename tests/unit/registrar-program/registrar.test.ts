@@ -5,7 +5,7 @@ import { Registrar } from '../../../src/registrar/registrar.js';
 import { parseRegistrarStatus } from '../../../src/shared/capabilities/registrar/labels/health.js';
 import { temporaryFolder } from '../../support/temporary.js';
 import { container, idOf, type Run } from '../container-labels/container.js';
-import { FakeAgent, FakeEngine } from './servers.js';
+import { ANSWERING, FakeAgent, FakeEngine } from './servers.js';
 
 /** Shorter than the registrar's own interval: only an event or a lost connection explains a result. */
 const eventually = <T>(value: () => T) => expect.poll(value, { timeout: 12_000, interval: 10 });
@@ -42,7 +42,7 @@ describe.skipIf(process.platform === 'win32')('the registrar', () => {
     }).toBeGreaterThan(now);
   };
   const start = async () => {
-    registrar = new Registrar(join(folder, 'settings.json'), (line) => log.push(line));
+    registrar = new Registrar(join(folder, 'settings.json'), (line) => log.push(line), ANSWERING);
     running = registrar.run();
     await pass();
   };

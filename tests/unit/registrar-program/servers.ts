@@ -4,11 +4,18 @@ import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import type { AgentCheck, AgentService } from '../../../src/registrar/agent.js';
+import type { Network } from '../../../src/registrar/network.js';
 import type {
   CheckDefinition,
   InspectedContainer,
   ServiceDefinition,
 } from '../../../src/shared/capabilities/registrar/labels/types.js';
+
+/** Containers that all work. Their addresses in the tests belong to nobody, so no request may really be sent. */
+export const ANSWERING: Network = {
+  requestCheck: async () => ({ status: 200, location: undefined }),
+  connects: async () => true,
+};
 
 async function close(server: Server): Promise<void> {
   const closed = new Promise((resolve) => server.close(resolve));
@@ -90,6 +97,8 @@ export class FakeAgent {
   readonly definitions = new Map<string, CheckDefinition>();
   /** The fields of a check that it refuses, in the words of Consul 1.8.7. */
   unknownFields: readonly string[] = [];
+  /** Consul 1.8.7 does not. */
+  reportsIntervals = true;
   /** Every accepted write, such as `register n1:a:80`. */
   readonly writes: string[] = [];
   readonly deniedNames = new Set<string>();
@@ -144,6 +153,7 @@ export class FakeAgent {
           ServiceID: service.ID,
           Status,
           Type: Interval === undefined ? 'ttl' : 'tcp',
+          ...(this.reportsIntervals ? { Interval: Interval ?? '' } : {}),
         };
         this.checks.set(CheckID, this.checks.get(CheckID) ?? added);
         this.intervals.set(CheckID, Interval);
@@ -153,6 +163,9 @@ export class FakeAgent {
       if (this.deniedNames.has(this.services.get(id)?.Service ?? '')) return [403, 'Permission denied'];
       this.drop(id);
       this.writes.push(`deregister ${id}`);
+    } else if (path.startsWith('agent/check/deregister/')) {
+      this.checks.delete(id);
+      this.writes.push(`remove ${id}`);
     } else {
       const check = this.checks.get(id);
       if (check === undefined) return [404, 'Unknown check'];

@@ -2,7 +2,7 @@
 import { httpCheckName } from '../../../values/check-remedy.js';
 import { durationMs } from '../../../values/duration.js';
 import { holdsCredentials } from './credentials.js';
-import type { PortSettings } from './labels.js';
+import type { PortSettings, Setting } from './labels.js';
 import { healthCheckId, labelCheckId } from './ownership.js';
 import type {
   CheckDefinition,
@@ -17,13 +17,15 @@ import type {
 /** Long, so that services stay healthy while their registrar is down or being replaced. */
 export const HEALTH_TTL_MINUTES = 60;
 
-/** As both interval and timeout, it takes a hung container out of DNS within 10 s, and keeps one that is merely slow. */
+/** As both interval and timeout, it takes a hung container out of DNS within 30 s, and keeps one that is merely slow. */
 const FAST_CHECK = '5s';
 
+/** As in Docker and HAProxy. The agent counts the first failure after a registration at once, so a new container is not tolerated. */
+const DEFAULT_FAILURES = 3;
+
 /**
- * The agent follows a check's redirects from the host's network, and any container can read the output. A stored body would therefore
- * show a container the host's loopback services. Consul takes 0 for its default, so the last byte remains. Refusing redirects instead
- * would fail the many applications that redirect to a login page. Consul before 1.5.2 ignores the field.
+ * Any container can read a check's output. A stored body would show it another's page, or the host's loopback services if the agent follows
+ * a redirect there, as older ones do. Consul takes 0 for its default, so the last byte remains. Consul before 1.5.2 ignores the field.
  */
 const NO_BODY = { OutputMaxSize: 1 } as const;
 
@@ -39,7 +41,16 @@ const isFailureCount = (text: string): boolean => /^([1-9]|10)$/.test(text);
 const HOST_LABEL = /^[a-z\d]([a-z\d-]{0,61}[a-z\d])?$/i;
 const withoutPort = (host: string): string => host.replace(/:[1-9]\d*$/, '');
 
-function isHost(text: string): boolean {
+/** Returns a host as a browser sends it: `bücher.example` as `xn--bcher-kva.example`. Other text is returned as it is. */
+function asciiHost(text: string): string {
+  const name = withoutPort(text);
+  const isUnicodeName = /\P{ASCII}/u.test(name) && /^[\p{L}\p{M}\p{N}.-]+$/u.test(name);
+  if (!isUnicodeName || !URL.canParse(`http://${name}`)) return text;
+  return `${new URL(`http://${name}`).hostname}${text.slice(name.length)}`;
+}
+
+function isHost(written: string): boolean {
+  const text = asciiHost(written);
   const name = withoutPort(text);
   const port = Number(text.slice(name.length + 1));
   return name.length <= 253 && name.split('.').every((label) => HOST_LABEL.test(label)) && port <= 65_535;
@@ -77,9 +88,24 @@ export function checkProblem(settings: PortSettings): Reason | undefined {
 export const checkType = (settings: PortSettings): string | undefined =>
   ['http', 'https', 'ttl', 'tcp', 'grpc'].find((type) => settings.has(`check_${type}`));
 
+export const turnsOff = ({ value }: Setting): boolean => /^(false|0|no|off)$/i.test(value);
+
+const DEFAULT_TCP: Setting = { key: 'SERVICE_CHECK_TCP', name: 'check_tcp', value: 'true', source: 'label' };
+
+/** Returns a port's settings without a `SERVICE_CHECK_TCP` that turns the check off. */
+export function withoutRefusedTcp(settings: PortSettings): PortSettings {
+  const tcp = settings.get('check_tcp');
+  return tcp !== undefined && turnsOff(tcp)
+    ? new Map([...settings].filter(([, one]) => one !== tcp))
+    : settings;
+}
+
+export const withDefaultTcp = (settings: PortSettings): PortSettings =>
+  new Map(settings).set(DEFAULT_TCP.name, DEFAULT_TCP);
+
 /**
- * Returns the fields that make a check look like a visitor's request through a proxy. It follows no redirect, which would lead through
- * that proxy to any instance.
+ * Returns the fields that make a check look like a visitor's request through a proxy. The agent follows no redirect, which would lead
+ * through that proxy to any instance.
  * @param scheme that of the check
  * @param visited the scheme with which the visitor has reached the proxy
  */
@@ -95,11 +121,16 @@ const tolerating = (failures: number): Partial<CheckDefinition> => ({
   FailuresBeforeCritical: failures,
 });
 
+interface CheckOptions extends MappingOptions {
+  /** The container is from before its host's update, so the agent still follows its check's redirects. */
+  readonly isEarlier: boolean;
+}
+
 /** Returns the fields of the check of {@link checkType}. */
 function probe(
   settings: PortSettings,
   reached: Reached,
-  { fastChecks, checkOutput, address: advertised, checkAddress = advertised }: MappingOptions,
+  { fastChecks, checkOutput, address: advertised, checkAddress = advertised, isEarlier }: CheckOptions,
 ): Omit<CheckDefinition, 'CheckID'> | undefined {
   const value = (name: string): string | undefined => settings.get(`check_${name}`)?.value;
   const isOn = (name: string): boolean => !/^(false|0|no|)$/i.test(value(name) ?? '');
@@ -108,11 +139,10 @@ function probe(
   // The kernel accepts connections for a hung process, so a TCP check would gain nothing.
   const fast = fastChecks && checkType(settings) !== 'tcp' ? FAST_CHECK : undefined;
   const timeout = value('timeout') ?? fast;
-  const failures = value('failures_before_critical');
   const timing = {
     Interval: value('interval') ?? fast ?? '10s',
     ...(timeout === undefined ? {} : { Timeout: timeout }),
-    ...(failures === undefined ? {} : tolerating(Number(failures))),
+    ...tolerating(Number(value('failures_before_critical') ?? DEFAULT_FAILURES)),
   };
   const verify = isOn('tls_skip_verify') ? { TLSSkipVerify: true } : {};
 
@@ -120,12 +150,14 @@ function probe(
     const path = value(scheme);
     if (path === undefined) continue;
     const method = value(`${scheme}_method`);
-    const host = value('http_host');
+    const written = value('http_host');
+    const host = written && asciiHost(written);
     return {
       Name: httpCheckName(scheme, host),
       HTTP: `${scheme}://${target}${path}`,
       ...(method === undefined ? {} : { Method: method.toUpperCase() }),
       ...(scheme === 'https' ? verify : {}),
+      ...(isEarlier ? {} : { DisableRedirects: true }),
       ...(host === undefined ? {} : asVisitor(host, scheme)),
       ...(checkOutput ? {} : NO_BODY),
       ...timing,
@@ -153,7 +185,7 @@ export function serviceChecks(
   settings: PortSettings,
   reached: Reached,
   health: DockerHealth | undefined,
-  options: MappingOptions,
+  options: CheckOptions,
 ): CheckDefinition[] {
   const checks: CheckDefinition[] = [];
   const fields = probe(settings, reached, options);

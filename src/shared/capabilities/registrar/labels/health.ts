@@ -8,6 +8,14 @@ export type RegistrarProblem =
 
 const LAG_LIMIT_MS = 3 * PASS_INTERVAL_MS;
 
+const CODES_WITH_ID = [
+  'id-taken',
+  'redeploying',
+  'check-ends-nowhere',
+  'replacement-not-listening',
+  'replacement-redirected',
+] as const;
+
 const fieldsOf = (value: unknown): Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null ? { ...value } : {};
 
@@ -16,7 +24,8 @@ const textOf = (value: unknown): string => (typeof value === 'string' ? value.sl
 function reasonsOf(value: unknown): RuntimeReason[] {
   const { code, id, detail } = fieldsOf(value);
   if (code === 'stopping') return [{ code }];
-  if (code === 'id-taken' || code === 'redeploying') return [{ code, id: textOf(id) }];
+  const withId = CODES_WITH_ID.find((known) => known === code);
+  if (withId !== undefined) return [{ code: withId, id: textOf(id) }];
   if (code === 'unreadable') return [{ code, detail: textOf(detail) }];
   if (code === 'refused' || code === 'removal-refused')
     return [{ code, id: textOf(id), detail: textOf(detail) }];

@@ -2,7 +2,7 @@
 import { closest, distance } from 'fastest-levenshtein';
 import { type Message, msg } from '../../../text/index.js';
 import { show } from '../../../topology/text.js';
-import { checkType } from './checks.js';
+import { checkType, turnsOff } from './checks.js';
 import { type PortSettings, type Setting, sortedLabels } from './labels.js';
 import type { InspectedContainer } from './types.js';
 
@@ -157,9 +157,7 @@ export function labelRemarks(
         msg`${show(key)} has no effect: the container's port ${String(port)} has no service.`,
     ),
     ...known
-      .filter(
-        ({ name, value }) => /^(ignore|check_(tcp|grpc))$/.test(name) && /^(false|0|no|off)$/i.test(value),
-      )
+      .filter((setting) => /^(ignore|check_grpc)$/.test(setting.name) && turnsOff(setting))
       .map(({ key }) => msg`${key} is on with any value. To turn it off, remove it or leave it empty.`),
     ...known
       .filter(({ name, value }) => /^check_(tcp|grpc)$/.test(name) && /[:/]|^\d{2,}$/.test(value))

@@ -1,6 +1,7 @@
 /** Maps the containers of a host to Consul services. The registrar and `raftyard containers` both use this function. */
 import { isClaimId } from '../../../values/claims.js';
-import { checkProblem, checkType, serviceChecks } from './checks.js';
+import { checkProblem, checkType, serviceChecks, withDefaultTcp, withoutRefusedTcp } from './checks.js';
+import { createdAt, keepsEarlierChecks } from './earlier.js';
 import { type PortSettings, readSettings, type Setting, settingsOfPort } from './labels.js';
 import { byteLength, serviceMeta } from './meta.js';
 import { CONTAINER_META } from './ownership.js';
@@ -55,6 +56,9 @@ interface Subject {
   readonly image: string;
   readonly container: InspectedContainer;
   readonly ports: readonly ContainerPort[];
+  readonly hasOneService: boolean;
+  /** Whether it keeps the kind of check from before its host's update. */
+  readonly isEarlier: boolean;
 }
 
 function nameOf(subject: Subject, { port, settings }: Candidate, options: MappingOptions): string | Reason {
@@ -88,6 +92,22 @@ function checkTarget({ ports }: Subject, { port, reached, settings }: Candidate)
   return typeof twin === 'object' ? twin : { code: 'check-protocol', key: check.key, port: portText(port) };
 }
 
+/** Among several ports that share a general name, some are often spare ones on which nothing listens. */
+function getsDefaultCheck(
+  { isEarlier, health, hasOneService }: Subject,
+  { port, settings }: Candidate,
+): boolean {
+  const isUnchecked = health === undefined && checkType(settings) === undefined;
+  const isMeantToListen = hasOneService || settings.get('name')?.port !== undefined;
+  return !isEarlier && port.protocol === 'tcp' && isUnchecked && isMeantToListen;
+}
+
+/** Returns the settings from which a port's check is made. */
+function checkSettings(subject: Subject, candidate: Candidate): PortSettings {
+  if (getsDefaultCheck(subject, candidate)) return withDefaultTcp(candidate.settings);
+  return subject.isEarlier ? candidate.settings : withoutRefusedTcp(candidate.settings);
+}
+
 /** DNS prefers the tag of the address family, which Consul otherwise fills with the service's own address. */
 const wanTags = (Address: string, Port: number): NonNullable<ServiceDefinition['TaggedAddresses']> => ({
   wan: { Address, Port },
@@ -107,7 +127,8 @@ function mapPort(
   if (typeof id !== 'string') return { reasons: [id] };
   const problem = checkProblem(settings);
   if (problem !== undefined) return { reasons: [problem] };
-  const target = checkTarget(subject, candidate);
+  const checked = checkSettings(subject, candidate);
+  const target = checkTarget(subject, { ...candidate, settings: checked });
   if ('code' in target) return { reasons: [target] };
   const tags = serviceTags(routed, settings.get('tags')?.key);
   if ('code' in tags) return { reasons: [tags] };
@@ -125,7 +146,7 @@ function mapPort(
       : { TaggedAddresses: wanTags(wanAddress, reached.wanPort) }),
     Tags: port.protocol === 'tcp' ? adapted : [...new Set([...adapted, port.protocol])],
     Meta: { ...meta, [CONTAINER_META]: subject.id },
-    Checks: serviceChecks(id, settings, target, subject.health, options),
+    Checks: serviceChecks(id, checked, target, subject.health, { ...options, isEarlier: subject.isEarlier }),
   };
   if (byteLength(JSON.stringify(service)) > MAX_SERVICE_BYTES) return { reasons: [{ code: 'too-large' }] };
   const dns: Reason[] = isDnsName(name) ? [] : [{ code: 'name-not-dns', name }];
@@ -191,7 +212,8 @@ function mapServices(
     return reasons.length === 0 ? none({ code: 'no-ports' }) : { services: [], reasons };
 
   const image = /([^/:@]*)(:[^/@]*)?(@.*)?$/.exec(container.Config?.Image ?? '')?.[1] ?? '';
-  const subject = { ...identity, image, container, ports };
+  const isEarlier = keepsEarlierChecks(container, options);
+  const subject = { ...identity, image, container, ports, isEarlier, hasOneService: candidates.length === 1 };
   const mapped = candidates.map((one) =>
     mapPort(subject, one, routedTags(container, one, candidates, routable), options),
   );
@@ -217,8 +239,6 @@ function withoutJob(
 }
 
 export type MappingCache = WeakMap<InspectedContainer, Outcome>;
-
-const createdAt = ({ Created = '' }: InspectedContainer): number => Date.parse(Created) || 0;
 
 /**
  * Returns, for each container in the given order, its services and the reasons for what is missing. Pass all containers of the host: one

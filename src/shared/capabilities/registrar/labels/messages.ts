@@ -58,6 +58,9 @@ const SEVERITY: Readonly<Record<Reason['code'], ReasonSeverity>> = {
   'meta-count': 'warning',
   'traefik-port': 'warning',
   'traefik-foreign-port': 'warning',
+  'check-ends-nowhere': 'warning',
+  'replacement-not-listening': 'warning',
+  'replacement-redirected': 'warning',
   unreadable: 'error',
   refused: 'error',
   'removal-refused': 'error',
@@ -145,6 +148,12 @@ export function reasonMessage(reason: Reason): Message {
       return msg`The traefik.* labels were omitted: ${reason.key} refers to a port that is not published to other hosts.`;
     case 'traefik-foreign-port':
       return msg`${reason.key} refers to a port that this container does not publish to other hosts.`;
+    case 'check-ends-nowhere':
+      return msg`The check of ${reason.id} is redirected, and reaches no page of this container. Check a path that answers 200.`;
+    case 'replacement-not-listening':
+      return msg`Once this container is replaced, ${reason.id} gets a TCP check, which would fail: nothing listens on its port. If that is intended, set SERVICE_CHECK_TCP=false.`;
+    case 'replacement-redirected':
+      return msg`Once this container is replaced, the check of ${reason.id} would fail: it passes only through a redirect to another address. Check a path that answers 200.`;
     case 'unreadable':
       return msg`Docker could not inspect it: ${reason.detail}`;
     case 'refused':

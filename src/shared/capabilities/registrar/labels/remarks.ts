@@ -1,14 +1,21 @@
 /** Collects what `raftyard containers` and the window say about labels that are unused, or do not work as they seem to. */
 import { english, type Message, msg } from '../../../text/index.js';
-import { checkType } from './checks.js';
+import { checkType, withDefaultTcp, withoutRefusedTcp } from './checks.js';
 import { labelRemarks } from './label-remarks.js';
-import { readSettings, type Setting, settingsOfPort, sortedLabels, splitTags } from './labels.js';
+import {
+  type PortSettings,
+  readSettings,
+  type Setting,
+  settingsOfPort,
+  sortedLabels,
+  splitTags,
+} from './labels.js';
 import { reasonSeverity } from './messages.js';
 import { containerPorts, hasOwnNetwork } from './ports.js';
 import { socketOf } from './shared-ports.js';
 import { DISABLED, isTraefik, PROVIDER_LABEL, pairOf, traefikLabels } from './traefik.js';
 import { type TaggedServices, traefikCatalog, traefikRemarks } from './traefik-remarks.js';
-import type { ContainerMapping, HostOptions, InspectedContainer } from './types.js';
+import type { ContainerMapping, HostOptions, InspectedContainer, ServiceDefinition } from './types.js';
 
 const MAX_REMARKS = 20;
 const LIST_OPTION =
@@ -57,6 +64,13 @@ function unusedTraefik(container: InspectedContainer, { services, reasons }: Con
     : [msg`Omitted ${omitted}: through the catalog, Traefik uses the published port.`];
 }
 
+/** Returns a service's settings with the TCP check that it really has. */
+function inEffect(written: PortSettings, { Checks }: ServiceDefinition): PortSettings {
+  const settings = withoutRefusedTcp(written);
+  const hasDefaultCheck = checkType(settings) === undefined && Checks.some(({ TCP }) => TCP !== undefined);
+  return hasDefaultCheck ? withDefaultTcp(settings) : settings;
+}
+
 /** Returns whether remarks on these containers depend on the catalog. */
 export const usesTraefik = (mappings: readonly ContainerMapping[]): boolean =>
   mappings.some(({ services }) => services.some(({ Tags }) => Tags.some(isTraefik)));
@@ -78,19 +92,25 @@ export function remarksOn(
     const mapping = mappings[index];
     if (mapping === undefined || container.State?.Running !== true) return [];
     const written = readSettings(container, options);
-    const sockets = mapping.services.map(socketOf);
+    const sockets = new Map(mapping.services.map((service) => [socketOf(service), service]));
     const served = containerPorts(container, containers, options).ports.flatMap(
-      ({ number, protocol, reached }) =>
-        typeof reached !== 'string' && sockets.includes(`${reached.address} ${reached.port} ${protocol}`)
-          ? { number, protocol, settings: settingsOfPort(written, number) }
-          : [],
+      ({ number, protocol, reached }) => {
+        const service =
+          typeof reached === 'string'
+            ? undefined
+            : sockets.get(`${reached.address} ${reached.port} ${protocol}`);
+        return service === undefined
+          ? []
+          : { number, protocol, settings: inEffect(settingsOfPort(written, number), service) };
+      },
     );
     const isRefused = mapping.reasons.some((reason) => reasonSeverity(reason) === 'error');
     const remarks = [
       ...labelRemarks(
         container,
         written,
-        new Map(served.map(({ number, settings }) => [number, settings])),
+        // Of two protocols with one number, TCP comes first, and has the check.
+        new Map([...served].reverse().map(({ number, settings }) => [number, settings])),
         isRefused,
       ),
       ...served.flatMap(({ settings }) => settings.get('tags') ?? []).flatMap(tagRemarks),

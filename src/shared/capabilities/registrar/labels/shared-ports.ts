@@ -2,6 +2,7 @@
  * Decides between containers that claim the same port. In the host's or another container's network, a worker or job that has a service's
  * image and labels claims its port without listening on it, and a check would test the other container.
  */
+import { readSettings } from './labels.js';
 import { containerName, hasOwnNetwork, publishedPorts, sharedNetwork } from './ports.js';
 import type { HostOptions, InspectedContainer, ServiceDefinition } from './types.js';
 
@@ -14,7 +15,13 @@ export interface Claim {
 export const socketOf = ({ Address, Port, Tags }: ServiceDefinition): string =>
   `${Address} ${Port} ${Tags.find((tag) => tag === 'udp' || tag === 'sctp') ?? 'tcp'}`;
 
-const detail = ({ service }: Claim): number => service.Tags.length + service.Checks.length;
+/** The default check does not count: a worker gets it too, and an older container does not. */
+function detail({ container, service }: Claim, options: HostOptions): number {
+  const asksForTcp = readSettings(container, options).some(
+    ({ name, value }) => name === 'check_tcp' && value !== '',
+  );
+  return service.Tags.length + service.Checks.filter(({ TCP }) => TCP === undefined || asksForTcp).length;
+}
 
 /**
  * Returns the services that must not be registered, each with the container that has its port: the one that publishes it, or among claims
@@ -33,7 +40,8 @@ export function displacedServices(
       if (typeof reached !== 'string')
         publishers.set(`${reached.address} ${reached.port} ${protocol}`, container);
   const holders = new Map<string, InspectedContainer>();
-  for (const { container, service } of [...claims].sort((a, b) => detail(b) - detail(a))) {
+  const ranked = claims.map((claim) => ({ ...claim, rank: detail(claim, options) }));
+  for (const { container, service } of ranked.sort((a, b) => b.rank - a.rank)) {
     const key = `${service.Name} ${socketOf(service)}`;
     const isOnHost = !hasOwnNetwork(container) && sharedNetwork(container) === undefined;
     const holder =

@@ -97,6 +97,8 @@ export interface HostOptions extends MappingOptions {
   readonly isBridged?: (address: string) => boolean;
   /** IDs of the containers that have a service at the agent. */
   readonly registered?: ReadonlySet<string>;
+  /** Containers created before this time, in milliseconds since 1970, keep their kind of check: see earlier.ts. */
+  readonly updatedAt?: number;
 }
 
 export type CheckStatus = 'passing' | 'warning' | 'critical';
@@ -171,10 +173,16 @@ export type Reason =
     }
   | RuntimeReason;
 
+/** Why a container from before its host's update would fail its check once it is replaced. */
+export type ReplacementFailure = 'replacement-not-listening' | 'replacement-redirected';
+
 /** Reasons that only the running registrar knows; they are in its status file. */
 export type RuntimeReason =
   | { readonly code: 'stopping' }
-  | { readonly code: 'id-taken' | 'redeploying'; readonly id: string }
+  | {
+      readonly code: 'id-taken' | 'redeploying' | 'check-ends-nowhere' | ReplacementFailure;
+      readonly id: string;
+    }
   | { readonly code: 'unreadable'; readonly detail: string }
   | { readonly code: 'refused' | 'removal-refused'; readonly id: string; readonly detail: string };
 
