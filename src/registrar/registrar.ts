@@ -14,12 +14,13 @@ import { Engine } from './engine.js';
 import { Exits } from './exits.js';
 import { exitsFile, readExits, settingsReader, writeState } from './files.js';
 import { HttpError, messageOf } from './http.js';
+import { NETWORK, type Network } from './network.js';
 import { PortReporter } from './port-reporter.js';
 import { Reconciler } from './reconciler.js';
-import { requestCheck } from './redeploy/check-request.js';
 import type { Host } from './redeploy/host.js';
 import { Sightings } from './redeploy/last-instance.js';
 import { serve } from './redeploy/run.js';
+import { UpdateTime } from './update-time.js';
 import { Watcher } from './watcher.js';
 
 /** A refused connection costs nothing, and a restarted agent should get its services back at once. */
@@ -35,6 +36,7 @@ export class Registrar {
   readonly #alarm = new Alarm();
   readonly #readSettings: () => RegistrarSettings;
   readonly #reconciler: Reconciler;
+  readonly #updateTime: UpdateTime;
   readonly #watcher: Watcher;
   readonly #agent: ConsulAgent;
   readonly #exits: Exits;
@@ -54,9 +56,11 @@ export class Registrar {
   constructor(
     settingsFile: string,
     private readonly log: (line: string) => void,
+    network: Network = NETWORK,
   ) {
     this.#readSettings = settingsReader(settingsFile);
     this.#settings = this.#readSettings();
+    this.#updateTime = new UpdateTime(this.#settings);
     const engine = new Engine(this.#settings.dockerSocket);
     this.#host = {
       runs: new Set(),
@@ -64,13 +68,13 @@ export class Registrar {
       holds: new Set(),
       listeners: new Set(),
       engine,
-      requestCheck,
-      settings: () => this.#settings,
+      requestCheck: network.requestCheck,
+      settings: () => this.#updateTime.addTo(this.#settings),
       agent: () => this.#agent.with(this.#settings),
       containers: () => this.#containers(),
       wake: () => this.wake(),
     };
-    this.#reconciler = new Reconciler(log, this.#host.holds);
+    this.#reconciler = new Reconciler(log, this.#host.holds, network, () => this.wake());
     this.#savedExits = readExits(exitsFile(this.#settings));
     this.#exits = new Exits(this.#savedExits);
     this.#watcher = new Watcher(
@@ -86,7 +90,7 @@ export class Registrar {
       new PortReporter(engine, () => this.#settings),
     );
     this.#agent = new ConsulAgent(() => {
-      this.#reconciler.reset();
+      this.#reconciler.disconnected();
       // Not at once: an agent that closes every connection would keep the loop spinning.
       setTimeout(() => this.wake(), RECONNECT_MS).unref();
     });
@@ -166,8 +170,9 @@ export class Registrar {
       if (containers === undefined)
         return { failure: detail === undefined ? failure : { code: 'engine-unreachable', detail } };
       const began = Date.now();
+      await this.#updateTime.settle(this.#settings, this.#agent.with(this.#settings));
       const { isComplete, nextInMs, ...found } = await this.#reconciler.pass(
-        this.#settings,
+        this.#host.settings(),
         containers,
         this.#agent.with(this.#settings),
       );
