@@ -80,17 +80,27 @@ const requestOf = (check: HttpCheck): string => `${check.Method} ${urlSeenBy(che
 
 async function follow(labeled: HttpCheck, request: RequestCheck): Promise<Resolution> {
   const asked = new Set<string>();
-  for (let check: HttpCheck | undefined = labeled; check !== undefined && asked.size <= MAX_REDIRECTS; ) {
+  const isNew = (check: HttpCheck): boolean => !asked.has(requestOf(check));
+  let candidates = [labeled];
+  let redirects = 0;
+  /** The first since the last redirect, so that a query that has not helped is not published. */
+  let refusal: Resolution | undefined;
+  while (redirects <= MAX_REDIRECTS) {
+    const check = candidates.find(isNew);
+    if (check === undefined) break;
     asked.add(requestOf(check));
-    const response: CheckResponse | undefined = await request(check).catch(() => undefined);
+    const response = await request(check).catch(() => undefined);
     if (response === undefined) return { check, outcome: 'fails', isSilent: true };
-    const { status } = response;
-    if (isAccepted(status)) return { check, outcome: 'passes' };
-    if (!REDIRECTS.includes(status))
-      return { check, outcome: check !== labeled && status < 500 ? 'missing' : 'fails' };
-    check = nextChecks(check, response).find((next) => !asked.has(requestOf(next)));
+    if (isAccepted(response.status)) return { check, outcome: 'passes' };
+    if (REDIRECTS.includes(response.status)) {
+      candidates = nextChecks(check, response);
+      redirects++;
+      refusal = undefined;
+    } else {
+      refusal ??= { check, outcome: redirects > 0 && response.status < 500 ? 'missing' : 'fails' };
+    }
   }
-  return { check: labeled, outcome: 'endless' };
+  return refusal ?? { check: labeled, outcome: 'endless' };
 }
 
 /** Requests a check, and up to five redirects, all at the check's own address and port. It never throws. */

@@ -43,6 +43,7 @@ import {
   statusOf,
   until,
 } from '../support/range.js';
+import { REDIRECTS, RUN_ELSEWHERE, runServer, serverOf } from '../support/redirecting.js';
 import { secretsIn } from '../support/secrets.js';
 import { ALL, changesLeft, kinds } from '../support/secured.js';
 import { afterEarlierTests, more } from '../support/steps.js';
@@ -136,9 +137,8 @@ const run = (host: string, name: string, options: string): Promise<string> =>
 const curl = (host: string, token: string, args: string): Promise<string> =>
   on(host, `curl -s -H 'X-Consul-Token: ${token}' ${args.replace('/v1', '127.0.0.1:8500/v1')}`);
 
-/** A server that only its host can reach, and its page. */
-const PRIVATE = '127.0.0.1:18099';
-const MARKER = 'for-this-host-only';
+/** The text of a checked page. */
+const MARKER = 'not-for-other-containers';
 
 /** Returns the check of the service `nosy` in a list that anyone can read without a token. */
 async function nosyCheck(path: string): Promise<unknown> {
@@ -310,10 +310,71 @@ describe('a container with an hourly check', () => {
   }, 120_000);
 });
 
-describe('a container that redirects its check to a loopback service of its host', () => {
-  it('stays in DNS, and cannot read the response in the check’s output', async () => {
-    const redirect = `require('http').createServer((_, page) => page.writeHead(302, { Location: 'http://${PRIVATE}/' }).end()).listen(8080)`;
-    const serve = `echo ${MARKER} >/tmp/index.html; exec httpd -f -p ${PRIVATE} -h /tmp`;
+describe('a check', () => {
+  const atAgent = async (): Promise<{ ServiceName: string; Status: string; Output: string }[]> =>
+    Object.values(JSON.parse(await curl('docker02', secrets.value(MANAGEMENT_TOKEN), '/v1/agent/checks')));
+  /** Returns the services of the client that have checks, all of which pass. */
+  const passing = async (): Promise<string[]> => {
+    const checks = await atAgent();
+    const failing = checks.filter(({ Status }) => Status !== 'passing').map(({ ServiceName }) => ServiceName);
+    return checks.map(({ ServiceName }) => ServiceName).filter((name) => !failing.includes(name));
+  };
+
+  it('follows redirects only within its container, and never passes a broken release', async () => {
+    await on('docker02', RUN_ELSEWHERE);
+    const everPassed = new Set<string>();
+    const watch = async (isOver: () => boolean) => {
+      while (!isOver()) for (const name of await passing()) everPassed.add(name);
+    };
+    const deaf = `docker run -d --init --name deaf -p 8099:80 -l SERVICE_NAME=deaf --entrypoint sleep ${CONSUL} 600`;
+    let isStarted = false;
+    const starting = on('docker02', [deaf, ...REDIRECTS.map(({ run }) => run)].join('\n'));
+    await Promise.all([starting.finally(() => (isStarted = true)), watch(() => isStarted)]);
+    const good = REDIRECTS.filter(({ verdict }) => verdict === 'passes');
+    const latest = Date.now() + 60_000;
+    await watch(() => good.every(({ name }) => everPassed.has(name)) || Date.now() > latest);
+    const watchFor = (ms: number) => {
+      const end = Date.now() + ms;
+      return watch(() => Date.now() > end);
+    };
+    await watchFor(5000);
+    // Consul 1.8.7 can follow a redirect in the second before the registrar has seen it, but no later.
+    const requests = await on('docker02', 'docker logs elsewhere | wc -l');
+    await watchFor(3000);
+    expect(await on('docker02', 'docker logs elsewhere | wc -l')).toBe(requests);
+    const canStopRedirects = (await atAgent()).some((check) => 'Interval' in check);
+    if (canStopRedirects) expect(requests).toBe('0');
+
+    expect(REDIRECTS.map(({ name, title }) => [title, everPassed.has(name) ? 'passes' : 'fails'])).toEqual(
+      REDIRECTS.map(({ title, verdict }) => [title, verdict]),
+    );
+    expect(everPassed).not.toContain('deaf');
+    for (const { name } of good) expect(await resolved(name)).toHaveLength(1);
+    const { hosts } = renderMessages(await listContainers(cluster, topology, { signal, node: 'node2' }));
+    const advised = hosts[0]?.containers.filter(({ reason }) =>
+      reason?.includes('Check a path that answers 200'),
+    );
+    expect(advised?.map(({ name }) => name)).toEqual(['redirect-5', 'redirect-6', 'redirect-7']);
+    await on('docker02', `docker rm -f deaf elsewhere ${REDIRECTS.map(({ name }) => name).join(' ')}`);
+  }, 180_000);
+
+  more.it(
+    'finds the new target when a page such as /install goes away',
+    async () => {
+      const handler = `url === '/' ? go(isInstalled ? '/login' : '/install') : isInstalled && url === '/install' ? page.writeHead(404).end() : own()`;
+      await on('docker02', runServer('blog', 8098, serverOf(handler, 200)));
+      const output = async () => (await atAgent()).find(({ ServiceName }) => ServiceName === 'blog')?.Output;
+      await expect.poll(output, { timeout: 30_000 }).toContain('/install: 200 OK');
+      await on('docker02', 'docker kill -s HUP blog');
+      await expect.poll(output, { timeout: 60_000 }).toContain('/login: 200 OK');
+      await resolvesTo('blog', [`${addressOf('docker02')}:8098`]);
+      await on('docker02', 'docker rm -f blog');
+    },
+    180_000,
+  );
+
+  it('shows nobody the page that it gets', async () => {
+    const serve = `echo ${MARKER} >/tmp/health; exec httpd -f -p 80 -h /tmp`;
     const labels = [
       'SERVICE_NAME=nosy',
       'SERVICE_CHECK_HTTP=/health',
@@ -322,8 +383,7 @@ describe('a container that redirects its check to a loopback service of its host
     ].map((label) => `-l ${label}`);
     await on(
       'docker02',
-      `docker run -d --init --name private --net host --entrypoint sh ${CONSUL} -c '${serve}'
-       docker run -d --init --name nosy --user 65534 --cap-drop ALL -p 8088:8080 ${labels.join(' ')} ${REGISTRAR_IMAGE} node -e "${redirect}"`,
+      `docker run -d --init --name nosy -p 8088:80 ${labels.join(' ')} --entrypoint sh ${CONSUL} -c '${serve}'`,
     );
     await resolvesTo('nosy', [`${addressOf('docker02')}:8088`]);
     const output = `HTTP GET http://${addressOf('docker02')}:8088/health: 200 OK Output: \n`;
@@ -349,7 +409,7 @@ describe('the command line', () => {
 
   it('lists each container with its state and its image', async () => {
     const { code, text } = await computer.unlocked('containers', computer.file, '--node', 'node2');
-    expect(text).toMatch(new RegExp(`shop\\S+ +No check +${CONSUL} +web → `));
+    expect(text).toMatch(new RegExp(`shop\\S+ +Healthy +${CONSUL} +web → `));
     expect(text).toMatch(new RegExp(`shop\\S+ +Stopped \\(code 143\\) +${CONSUL} `));
     expect(code).toBe(0);
   });
@@ -470,7 +530,7 @@ describe('a registrar', () => {
     await expect
       .poll(() => nosyCheck('/v1/agent/checks'), { timeout: 30_000 })
       .toMatchObject({ Status: 'passing', Output: expect.stringContaining(MARKER) });
-    await on('docker02', 'docker rm -f nosy private');
+    await on('docker02', 'docker rm -f nosy');
   });
 
   it('works with its new token after acl-reset', async () => {

@@ -25,6 +25,7 @@ const web = (labels: Record<string, string>, run: Run = {}) => map({ ...run, lab
 const names = (run: Run) => map(run).services.map(({ Name }) => Name);
 const endpoints = ({ services }: ContainerMapping) =>
   services.map(({ Address, Port }) => `${Address} ${Port}`);
+const THREE_FAILURES = { FailuresBeforeWarning: 3, FailuresBeforeCritical: 3 };
 const codes = ({ reasons }: ContainerMapping) => reasons.map(({ code }) => code);
 const bound = (...addresses: string[]): Run => ({
   labels: WEB,
@@ -33,10 +34,10 @@ const bound = (...addresses: string[]): Run => ({
 
 it('reads no variable but SERVICE_IGNORE if only labels count', () => {
   const services = (run: Run) => map(run, { labelsOnly: true }).services;
-  const env = ['SERVICE_NAME=wiki', 'SERVICE_81_NAME=admin', 'SERVICE_TAGS=a', 'SERVICE_CHECK_TCP=1'];
+  const env = ['SERVICE_NAME=wiki', 'SERVICE_81_NAME=admin', 'SERVICE_TAGS=a', 'SERVICE_CHECK_HTTP=/'];
   expect(services({ env })).toEqual([]);
   expect(services({ env, labels: WEB, network: 'host' })).toMatchObject([
-    { Name: 'web', Tags: [], Checks: [] },
+    { Name: 'web', Tags: [], Checks: [{ Name: 'TCP check' }] },
   ]);
   expect(services({ env: ['SERVICE_IGNORE=1'], labels: WEB })).toEqual([]);
 });
@@ -55,7 +56,15 @@ describe('names and IDs', () => {
           Port: 8080,
           Tags: [],
           Meta: { 'raftyard-container': idOf('app') },
-          Checks: [],
+          Checks: [
+            {
+              CheckID: 'service:n1:app:80',
+              Name: 'TCP check',
+              TCP: '10.0.0.1:8080',
+              Interval: '10s',
+              ...THREE_FAILURES,
+            },
+          ],
         },
       ],
     });
@@ -258,11 +267,17 @@ it('does not cache the ports of a shared network, which change when its owner re
 });
 
 describe('checks', () => {
-  const every = { Interval: '10s' };
+  const every = { Interval: '10s', ...THREE_FAILURES };
   it.each<[Record<string, string>, object]>([
     [
       { HTTP: '/up', TCP: '1', TTL: '5s' },
-      { Name: 'HTTP check', HTTP: 'http://[fd00::1]:8080/up', OutputMaxSize: 1, ...every },
+      {
+        Name: 'HTTP check',
+        HTTP: 'http://[fd00::1]:8080/up',
+        OutputMaxSize: 1,
+        DisableRedirects: true,
+        ...every,
+      },
     ],
     [
       { HTTPS: '/', HTTPS_METHOD: 'head', TLS_SKIP_VERIFY: 'true', INTERVAL: '3s', TIMEOUT: '1s' },
@@ -274,6 +289,8 @@ describe('checks', () => {
         OutputMaxSize: 1,
         Interval: '3s',
         Timeout: '1s',
+        DisableRedirects: true,
+        ...THREE_FAILURES,
       },
     ],
     [
@@ -333,7 +350,17 @@ describe('the host of an HTTP check', () => {
   it.each([
     ...['https://shop.example', 'shop.example/', 'user@shop.example', '*.example', '.example', 'a..b', '-a'],
     ...['a.example,b.example', '"shop.example"', ' shop.example', 'shop.example\n', 'a\r\nX-Other: 1'],
-    ...['例子.example', 'shop.example：80', ':80', 'shop:', 'shop:0', 'shop:65536', 'shop:80:80', '[::1]'],
+    ...[
+      '例子.example/',
+      'user@例子.example',
+      'shop.example：80',
+      ':80',
+      'shop:',
+      'shop:0',
+      'shop:65536',
+      'shop:80:80',
+      '[::1]',
+    ],
     ...['a'.repeat(64), `${'a.'.repeat(127)}a`],
   ])('must not be %j', (host) => {
     expect(withHost(host)).toMatchObject({

@@ -55,7 +55,7 @@ describe('SERVICE_* settings', () => {
   });
 
   it.each<[string, InspectedContainer]>([
-    ['without a check', web({ SERVICE_CHECK_INTERVAL: '5s' })],
+    ['without a check', web({ SERVICE_CHECK_INTERVAL: '5s', SERVICE_CHECK_TCP: 'false' })],
     ['SERVICE_CHECK_TCP has no effect', web({ SERVICE_CHECK_HTTP: '/', SERVICE_CHECK_TCP: '1' })],
     ['here TCP', web({ SERVICE_CHECK_TCP: '1', SERVICE_CHECK_HTTP_HOST: 'shop.example' })],
     ['here TTL', web({ SERVICE_CHECK_TTL: '1m', SERVICE_CHECK_FAILURES_BEFORE_CRITICAL: '3' })],
@@ -70,7 +70,7 @@ describe('SERVICE_* settings', () => {
     ['must be labels', web({}, { env: ['traefik.enable=true'] })],
     ['Only commas', web({ SERVICE_TAGS: '["a","b"]' })],
     ['Only commas', web({ SERVICE_TAGS: 'a\nb\n' })],
-    ['No check confirms', web({}, { network: 'host' })],
+    ['No check confirms', web({ SERVICE_CHECK_TCP: 'false' }, { network: 'host' })],
     ['53/udp tests', web({ SERVICE_CHECK_TCP: '1' }, { ports: { '53/tcp': 53, '53/udp': 53 } })],
   ])('remarks: %s', (text, one) => expect(remarks([one])).toEqual(saying(text)));
 

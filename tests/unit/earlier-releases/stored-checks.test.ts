@@ -17,6 +17,7 @@ import { parseReport } from '../../../src/shared/doctor/report.js';
 import { isStillValid, planApply } from '../../../src/shared/plan/index.js';
 import { renderMessages } from '../../../src/shared/text/index.js';
 import { recordedCluster } from '../plan/recorded.js';
+import { asReleased } from './as-released.js';
 import { updatesProgram } from './program-updates.js';
 import { expectWholeState, PASSPHRASE, savedPlanOf, storedBy } from './stored-by.js';
 
@@ -29,15 +30,16 @@ describe.each([
   const openSecrets = async () =>
     await ClusterSecrets.of(topology, await Vault.open(join(home, 'vault.json'), PASSPHRASE));
 
-  // A revision is a digest of the whole definition, with its checks. A service whose revision stays is not registered again.
-  it('keeps the ID and the revision of each registered service', () => {
-    const mapper = new Mapper(json('registrar-settings.json'));
+  // A revision is a digest of the whole definition, with its checks.
+  it('keeps the ID of each registered service, and its whole definition apart from the tolerated failures', () => {
+    const mapper = new Mapper({ ...json('registrar-settings.json'), updatedAt: Number.MAX_SAFE_INTEGER });
     const unknown = new UnknownFields();
     // Consul 1.8.7 refuses this field.
     unknown.learnFrom({ status: 400, message: 'unknown field "DisableRedirects"' } as HttpError);
     // The check of `secure` has never passed, so it still has the short interval.
     const services = mapper
       .services(json('containers.json'))
+      .map((service) => mapper.revised(asReleased(service)))
       .map((service) => mapper.withKnownFields(service, unknown))
       .map((service) => (service.Name === 'secure' ? mapper.withShortInterval(service) : service));
     expect(services).toHaveLength(5);

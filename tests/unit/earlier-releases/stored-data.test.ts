@@ -17,6 +17,7 @@ import { temporaryFolder } from '../../support/temporary.js';
 import { changed } from '../capabilities/registrar/fixture.js';
 import { raftyard } from '../cli/fake-io.js';
 import { FIXTURES, planBesideUpdates, recordedCluster, withUpdatedPrograms } from '../plan/recorded.js';
+import { asReleased } from './as-released.js';
 import {
   digestsIn,
   expectWholeJournal,
@@ -82,9 +83,14 @@ describe(`the files that ${RELEASE} wrote on the hosts`, () => {
 });
 
 describe(`the registrar of ${RELEASE}`, () => {
-  it('gave services the IDs and revisions that this version gives, so none is registered again', () => {
-    const mapper = new Mapper(settingsReader(join(STORED, 'registrar-settings.json'))());
-    const services = mapper.services(JSON.parse(text('container.json')));
+  it('gave services the IDs and definitions that this version gives, apart from the tolerated failures', () => {
+    const mapper = new Mapper({
+      ...settingsReader(join(STORED, 'registrar-settings.json'))(),
+      updatedAt: Number.MAX_SAFE_INTEGER,
+    });
+    const services = mapper
+      .services(JSON.parse(text('container.json')))
+      .map((service) => mapper.revised(asReleased(service)));
     expect(services).toHaveLength(2);
     expect(JSON.parse(text('services.json'))).toMatchObject(
       Object.fromEntries(

@@ -1,8 +1,8 @@
-/** The request with which `redeploy` looks for a redirect, against servers on this computer. */
+/** The request with which the registrar looks for a redirect, against servers on this computer. */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
-import { RESPONSE_MS, requestCheck } from '../../../src/registrar/redeploy/check-request.js';
+import { requestCheck } from '../../../src/registrar/redeploy/check-request.js';
 
 afterEach(() => vi.useRealTimers());
 
@@ -31,7 +31,9 @@ it('has the method and headers of the check, follows nothing, and reads no body'
   const response = await requestCheck({ ...check, Method: 'OPTIONS', Header: { Host: ['shop.example'] } });
   expect(response).toEqual({ status: 302, location: '/login' });
   await expect.poll(() => sockets.map(({ destroyed }) => destroyed)).toEqual([true]);
-  expect(requests).toEqual(['OPTIONS /up?a=1 HTTP/1.1\r\nHost: shop.example\r\nConnection: close\r\n\r\n']);
+  expect(requests).toEqual([
+    'OPTIONS /up?a=1 HTTP/1.1\r\nUser-Agent: Consul Health Check\r\nAccept: text/plain, text/*, */*\r\nHost: shop.example\r\nConnection: close\r\n\r\n',
+  ]);
 });
 
 it('accepts lines that end without CR, as the agent does', async () => {
@@ -39,12 +41,12 @@ it('accepts lines that end without CR, as the agent does', async () => {
   expect(await requestCheck(check)).toEqual({ status: 302, location: '/login' });
 });
 
-it('gives up after five seconds in all, although parts of the headers arrive', async () => {
+it('gives up after the check’s timeout in all, although parts of the headers arrive', async () => {
   const { requests, check } = await serving('HTTP/1.1 200 OK\r\nA: b');
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
-  const failure = requestCheck(check).catch(String);
+  const failure = requestCheck({ ...check, Timeout: '5s' }).catch(String);
   while (requests.length === 0) await new Promise(setImmediate);
-  vi.advanceTimersByTime(RESPONSE_MS);
+  vi.advanceTimersByTime(5000);
   expect(await failure).toBe('Error: no response within 5 s');
 });
 

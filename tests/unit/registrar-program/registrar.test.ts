@@ -9,8 +9,12 @@ import { ANSWERING, FakeAgent, FakeEngine } from './servers.js';
 
 /** Shorter than the registrar's own interval: only an event or a lost connection explains a result. */
 const eventually = <T>(value: () => T) => expect.poll(value, { timeout: 12_000, interval: 10 });
+/** It has no check unless its labels ask for one. */
 const web = (name: string, run: Run = {}) =>
-  container(name, { ...run, labels: { SERVICE_NAME: 'web', SERVICE_ID: name, ...run.labels } });
+  container(name, {
+    ...run,
+    labels: { SERVICE_NAME: 'web', SERVICE_ID: name, SERVICE_CHECK_TCP: 'false', ...run.labels },
+  });
 const foreign = (ID: string) => ({ ID, Service: 'other', Address: '', Meta: {} });
 
 describe.skipIf(process.platform === 'win32')('the registrar', () => {
@@ -254,7 +258,7 @@ describe.skipIf(process.platform === 'win32')('the registrar', () => {
     };
     agent.unknownFields = NEWER;
     engine.put(web('a', { labels }));
-    engine.put(web('b', { labels: { SERVICE_CHECK_HTTP: '/' } }));
+    engine.put(web('b'));
     await start();
     expect(fields()).toEqual(expect.arrayContaining(['Header', 'FailuresBeforeCritical']));
     expect(status()).toMatchObject({ services: 2 });
@@ -476,13 +480,29 @@ describe.skipIf(process.platform === 'win32')('the registrar', () => {
       expect([check(), agent.writes]).toEqual([expected, ['register a']]);
     });
 
-    it('leaves a passing service of the released registrar untouched', async () => {
+    it('updates a passing service of the released registrar without removing it', async () => {
       const Meta = { 'raftyard-container': idOf('a'), 'raftyard-revision': '89bdeed89aae3a35' };
       agent.services.set('a', { ID: 'a', Service: 'web', Address: '10.0.0.1', Port: 8080, Tags: [], Meta });
       report('passing');
       engine.put(checked());
       await start();
-      expect(agent.writes).toEqual([]);
+      await pass();
+      expect([check(), agent.writes]).toEqual([['10s', 'passing'], ['register a']]);
+    });
+
+    it('uses the short interval again when the agent has restarted, and then its own', async () => {
+      engine.put(checked({ SERVICE_CHECK_INTERVAL: '1h' }));
+      await start();
+      report('passing');
+      await pass();
+      minutesLater(60);
+      await agent.stop();
+      report('critical');
+      await agent.start();
+      await eventually(check).toEqual(['1000ms', 'critical']);
+      report('passing');
+      await eventually(check).toEqual(['1h', 'passing']);
+      expect(agent.writes).not.toContain('deregister a');
     });
 
     it('registers an HTTP check again while its output ends within a character, and once after that', async () => {
@@ -509,6 +529,7 @@ describe.skipIf(process.platform === 'win32')('the registrar', () => {
       agent.writes.length = 0;
       configure();
       await start();
+      await pass();
       expect([check(), agent.writes]).toEqual([['10s', 'passing'], ['register a']]);
     });
   });
