@@ -27,6 +27,7 @@ import { keptAtStart } from './kept-security.js';
 import { CLUSTER_LABEL, CONFIG_LABEL, FILES_LABEL, NODE_LABEL } from './labels.js';
 import { agentListeners } from './listeners.js';
 import { logStoreOptions } from './log-store.js';
+import { nodeNamePath } from './paths.js';
 import { runtimeLabel, withRuntime } from './runtime.js';
 import { startScript } from './script.js';
 import { hasSecrets, secretDirectory, secretFileOf } from './secrets.js';
@@ -157,6 +158,13 @@ function configFiles(context: Context, node: Node): DesiredFile[] {
   const directory = configDirectory(context.topology);
   if (directory === undefined) return [];
   return [{ path: `${directory}/raftyard.json`, mode: 0o644, content: configuration(context, node) }];
+}
+
+/** It is not in the digest of the container's files: a running agent has the same name from its host name, and needs no restart. */
+function nameFiles(topology: Topology, { name }: Node): DesiredFile[] {
+  if (configDirectory(topology) === undefined) return [];
+  const content = `${JSON.stringify({ node_name: name }, null, 2)}\n`;
+  return [{ path: nodeNamePath(topology.workdir), mode: 0o644, content }];
 }
 
 /** Rejects paths with a colon, which `docker run -v source:target:ro` cannot take, and images that look like an option. */
@@ -290,6 +298,7 @@ function desiredNode(context: Context, datacenter: Datacenter, node: Node): Desi
     ...files,
     ...settingsFiles(topology.workdir, node.config),
     ...(services?.file === undefined ? [] : [services.file]),
+    ...nameFiles(topology, node),
   ];
   const agent = context.agents.get(node.name);
   const secret = agent === undefined ? undefined : secretFileOf(topology, agent);

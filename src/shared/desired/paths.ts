@@ -25,3 +25,8 @@ export function statePath(workdir: string): string {
 
 /** The public file that keeps an older container from starting without its secret file. */
 export const secretGuardPath = (workdir: string): string => `${workdir}/config/raftyard-secret-guard.json`;
+
+export const NODE_NAME_FILE = 'raftyard-node.json';
+
+/** The file with the node's name. Some updaters recreate a container without its host name, which would rename the node. */
+export const nodeNamePath = (workdir: string): string => `${workdir}/config/${NODE_NAME_FILE}`;

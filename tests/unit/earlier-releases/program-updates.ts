@@ -6,6 +6,7 @@ import {
   registrarPaths,
 } from '../../../src/shared/capabilities/registrar/desired/paths.js';
 import { snapshotPaths } from '../../../src/shared/desired/index.js';
+import { nodeNamePath } from '../../../src/shared/desired/paths.js';
 import type { Step } from '../../../src/shared/plan/types.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 
@@ -17,6 +18,7 @@ function isProgramFile({ id, workdir }: Topology, path: string): boolean {
       ...units.flatMap(({ script, service }) => [script, service]),
       drainUnit(id).path,
       redeployPath(workdir),
+      nodeNamePath(workdir),
     ].includes(path) ||
     (path.startsWith(`${root}/`) && path !== settings)
   );

@@ -3,6 +3,7 @@
  * it moves to another host, which frees its name for the successor, or to its new name if it stays.
  */
 import { imageFamily } from '../../consul/index.js';
+import { NODE_NAME_FILE } from '../../desired/paths.js';
 import { commandLine } from '../../shell/quote.js';
 import { msg } from '../../text/index.js';
 import { sameAddress } from '../../values/index.js';
@@ -59,6 +60,7 @@ function otherMembers(
 const nameFile = (configDir: string): string => `${configDir}/raftyard-node-name.json`;
 
 const renameCommands = (container: string, configDir: string, to: string): readonly string[] => [
+  `rm -f config/${NODE_NAME_FILE}   # in the working directory, if it has another name`,
   `${commandLine(['docker', 'cp', '-', `${container}:${configDir}`])}   # node_name = "${to}"`,
   commandLine(['docker', 'exec', container, 'consul', 'leave']),
 ];
@@ -80,6 +82,7 @@ function addRename(builder: PlanBuilder, server: SoleServer, to: string, facts: 
         : msg`the leader of ${datacenter} under its new name`,
       risk: 'medium',
       note: msg`${datacenter} has no leader for a few seconds while the server restarts.`,
+      needsRoot: true,
       commands: renameCommands(name, server.configDir, to),
       needs: builder.steps.map((step) => step.id),
     },

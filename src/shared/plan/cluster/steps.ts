@@ -13,6 +13,7 @@ import type { Lane, PlanBuilder } from '../builder.js';
 import type { ContainerFacts, ReachableFacts } from '../facts.js';
 import { containerDifference, staleConfiguration } from '../host/compare.js';
 import { notPinned } from '../host/image.js';
+import { addFile } from '../host/steps.js';
 import type { Need, NodeWork } from '../host/work.js';
 import type { Risk } from '../types.js';
 
@@ -101,6 +102,8 @@ export function addStarts(
     const lane = builder.lane(node);
     if (work.started !== undefined) started.set(work, work.started);
     else if (need === 'run') {
+      const needs = [...after, ...(work.after ?? [])];
+      if (work.nameFile !== undefined) addFile(lane, work.nameFile, needs);
       started.set(
         work,
         lane.add(
@@ -110,7 +113,7 @@ export function addStarts(
             before: msg`no container`,
             after: msg`${node.container.name} running ${node.container.image}`,
             commands: [runLine(node.container)],
-            needs: [...after, ...(work.after ?? [])],
+            needs,
             startAfter: ready,
             undo: msg`destroy removes it`,
           },

@@ -4,7 +4,7 @@ import { bootstrapOnlyDifference } from '../../consul/index.js';
 import { settingsPath } from '../../desired/agent-config/settings.js';
 import { entrypointPaths } from '../../desired/entrypoint.js';
 import { CLUSTER_LABEL, FILES_LABEL, NODE_LABEL } from '../../desired/labels.js';
-import { secretGuardPath } from '../../desired/paths.js';
+import { nodeNamePath, secretGuardPath } from '../../desired/paths.js';
 import { RUNTIME_LABEL } from '../../desired/runtime.js';
 import { DOCKER_SOCKET } from '../../desired/services.js';
 import type { DesiredContainer, DesiredNode } from '../../desired/types.js';
@@ -105,8 +105,8 @@ export function staleConfiguration(
   return node.files.slice(1).some((file) => {
     // A running agent can reload these files.
     if (file === node.services?.file || file.path === settingsPath(node.workdir)) return false;
-    // It has no effect on an agent that has started.
-    if (file.path === secretGuardPath(node.workdir)) return false;
+    // These have no effect on an agent that has started.
+    if (file.path === secretGuardPath(node.workdir) || file.path === nodeNamePath(node.workdir)) return false;
     const have = fileAt(facts, file.path);
     return have !== undefined && have.sha256 !== sha256Hex(file.content);
   });

@@ -62,6 +62,7 @@ import {
   addVolume,
   type FirewallNeed,
   type HostInput,
+  lateNameFile,
   recordedState,
 } from './steps.js';
 import { apiElsewhere, newContainerIssues } from './successor.js';
@@ -376,10 +377,12 @@ export function planNode(
   addRejoin(lane, node, existing, options.refused);
   // Without a leader, the recreation cannot verify the new agent, and leaves the original data for a later step to remove.
   const unverified = need === 'replace' && leadership !== 'led' && volumeToCopy(node, existing) !== undefined;
+  const nameFile = lateNameFile(input);
   return {
     node,
     facts,
     existing,
+    ...(nameFile === undefined ? {} : { nameFile }),
     aside: aside ?? (unverified ? existing : undefined),
     need,
     why,

@@ -1,4 +1,4 @@
-import { statePath } from '../../desired/paths.js';
+import { nodeNamePath, statePath } from '../../desired/paths.js';
 import type { DesiredFile, DesiredNode } from '../../desired/types.js';
 import { digestOf, sha256Hex } from '../../digest.js';
 import { commandLine } from '../../shell/quote.js';
@@ -6,7 +6,7 @@ import { makeParent, shownWrite } from '../../shell/write-file.js';
 import { msg } from '../../text/index.js';
 import type { SecurePart } from '../../topology/index.js';
 import type { Lane } from '../builder.js';
-import { type Membership, recordedNodes } from '../cluster/former-nodes.js';
+import { type Membership, previousContainer, recordedNodes } from '../cluster/former-nodes.js';
 import type { Facts, HostState, ReachableFacts } from '../facts.js';
 import type { RecordedState } from '../types.js';
 import { digestAt, fileAt } from './files.js';
@@ -217,21 +217,33 @@ export function addFiles(lane: Lane, input: HostInput): void {
       },
     );
   }
-  for (const { file, state } of needs) {
-    lane.add(
-      { kind: 'file', path: file.path, mode: file.mode, content: file.content },
-      {
-        title: msg`Write ${file.path}`,
-        before:
-          state === 'new' ? msg`absent` : state === 'edited' ? msg`edited manually` : msg`an earlier version`,
-        after: msg`${file.path}, mode ${octal(file.mode)}`,
-        risk: state === 'edited' ? 'medium' : 'low',
-        needsRoot: true,
-        commands: [makeParent(file.path), `${shownWrite(file.path, file.mode)}   # content: see the file`],
-        undo: msg`destroy removes it`,
-      },
-    );
-  }
+  const late = lateNameFile(input);
+  for (const need of needs) if (need.file !== late?.file) addFile(lane, need);
+}
+
+/** Returns the file with a renamed node's name. It waits for the new container, because the old one must not restart with that name. */
+export function lateNameFile(input: HostInput): FileNeed | undefined {
+  if (previousContainer(input.node, input.membership) === undefined) return undefined;
+  const file = input.node.files.find(({ path }) => path === nodeNamePath(input.node.workdir));
+  return file && (fileNeeds(input).find((need) => need.file === file) ?? { file, state: 'ours' });
+}
+
+/** @param needs steps that must succeed first */
+export function addFile(lane: Lane, { file, state }: FileNeed, needs: readonly string[] = []): void {
+  lane.add(
+    { kind: 'file', path: file.path, mode: file.mode, content: file.content },
+    {
+      title: msg`Write ${file.path}`,
+      before:
+        state === 'new' ? msg`absent` : state === 'edited' ? msg`edited manually` : msg`an earlier version`,
+      after: msg`${file.path}, mode ${octal(file.mode)}`,
+      risk: state === 'edited' ? 'medium' : 'low',
+      needsRoot: true,
+      commands: [makeParent(file.path), `${shownWrite(file.path, file.mode)}   # content: see the file`],
+      needs,
+      undo: msg`destroy removes it`,
+    },
+  );
 }
 
 /** Adds the step that creates the data volume, if there is none. */

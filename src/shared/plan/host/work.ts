@@ -10,7 +10,7 @@ import type { AddressChange } from '../cluster/address-types.js';
 import type { ContainerFacts, ReachableFacts } from '../facts.js';
 import type { SecretNeed } from '../security/secrets.js';
 import type { RecordedState } from '../types.js';
-import type { FirewallNeed, HostInput } from './steps.js';
+import type { FileNeed, FirewallNeed, HostInput } from './steps.js';
 
 export type Need = 'none' | 'run' | 'start' | 'replace' | 'later';
 
@@ -46,6 +46,8 @@ export interface NodeWork {
   readonly held?: readonly Message[];
   /** Steps that must succeed before its new container starts. */
   readonly after?: readonly string[];
+  /** The file with its name, if that is written only just before its new container starts. */
+  readonly nameFile?: FileNeed;
   /** Its new addresses, and the tests that must pass before it is stopped; absent if it keeps its addresses. */
   readonly move?: { readonly changes: readonly AddressChange[]; readonly tests: readonly string[] };
   /** Step that starts it, if an earlier phase has added one. */

@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import { joinAddress } from '../../../../shared/consul/index.js';
 import { WRITE_TOKEN } from '../../../../shared/desired/index.js';
+import { NODE_NAME_FILE } from '../../../../shared/desired/paths.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { msg, type Text } from '../../../../shared/text/index.js';
 import { dockerError } from '../../../host/docker/errors.js';
@@ -12,6 +13,7 @@ import { type Action, pollInStep, type StepContext } from '../context.js';
 import { withApplicationCheck } from '../continuity/index.js';
 import type { StepResult } from '../scheduler.js';
 import { ensureStopped } from './containers.js';
+import { runAsRoot } from './files.js';
 import { ignoreNotModified } from './halt.js';
 import { notOurs, volumeOwner } from './ownership.js';
 import { directoryOf } from './rejoin.js';
@@ -57,13 +59,30 @@ export async function renameServer(
   return 'done';
 }
 
+/** The host's file with the node's name would override the one inside the container. The host name stands in for it meanwhile. */
+async function removeOtherName(
+  connection: StepContext['connection'],
+  mounts: readonly { readonly Source: string; readonly Destination: string }[],
+  name: string,
+): Promise<void> {
+  const config = mounts.find(
+    ({ Source, Destination }) => Source === Destination && Source.endsWith('/config'),
+  );
+  if (config === undefined) return;
+  const path = `${config.Source}/${NODE_NAME_FILE}`;
+  const found = await connection.readFile(path);
+  if (found !== null && !found.includes(JSON.stringify(name)))
+    await runAsRoot(connection, ['rm', '-f', '--', path]);
+}
+
 async function restartRenamed(action: Action<'server-rename'>, context: StepContext): Promise<void> {
   const { container: old, from, to, path, join } = action;
   const { connection, secrets } = context;
   const check = (): Promise<Text | null> => notRenamed(action, context).catch(errorText);
   try {
     const container = (await connection.docker()).getContainer(old.id);
-    const { State: before } = await container.inspect();
+    const { State: before, Mounts } = await container.inspect();
+    await removeOtherName(connection, Mounts, to);
     // An agent that has left forgets the other members.
     const settings = { node_name: to, retry_join: join.map((address) => joinAddress(address)) };
     const archive = await tarOf([[posix.basename(path), JSON.stringify(settings)]]);
