@@ -53,13 +53,13 @@ export const registrarOptions = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      'Give HTTP and gRPC checks an interval and a timeout of 5 seconds instead of 10, unless labels set them. A hung container then leaves DNS in about 10 seconds.',
+      'Give HTTP and gRPC checks an interval and a timeout of 5 seconds instead of 10, unless labels set them. A hung container then leaves DNS in about 30 seconds.',
     ),
   checkOutput: z
     .boolean()
     .optional()
     .describe(
-      'Store the response body of HTTP checks in their output. A container can then read the loopback services of its host, by redirecting its check to them. This is off by default.',
+      'Store the response body of HTTP checks in their output. Any container can then read it, and before Consul 1.11.5 also the loopback services of its host, by redirecting its check to them. This is off by default.',
     ),
 });
 

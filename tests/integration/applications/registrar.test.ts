@@ -202,7 +202,7 @@ describe('containers that Compose scales on two hosts', () => {
     expect(hosts[0]?.containers.filter(({ name }) => name.startsWith('shop'))).toEqual(
       expect.arrayContaining([
         expect.objectContaining({
-          services: [expect.objectContaining({ name: 'web', status: 'passing', checkCount: 0 })],
+          services: [expect.objectContaining({ name: 'web', status: 'passing', checkCount: 1 })],
         }),
         expect.objectContaining({ state: 'exited', services: [], reason: 'It is not running.' }),
       ]),
