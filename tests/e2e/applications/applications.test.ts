@@ -32,6 +32,8 @@ beforeEach(afterEarlierTests);
 const onHost = async (script: string): Promise<string> =>
   await rootScript(await rangeDocument(), 'docker01', script);
 const RUN = 'docker run -d --stop-signal SIGKILL --entrypoint sleep';
+/** Such a service listens nowhere, so it goes without the default check. */
+const SERVE = `${RUN} -l SERVICE_CHECK_TCP=false`;
 const ENV_FILE = `${(await rangeDocument()).workdir}/applications/shop.env`;
 const tokenOnHost = (): Promise<string> => onHost(`sed -n 's/^CONSUL_HTTP_TOKEN=//p' ${ENV_FILE}`);
 const consul = (token: string, command: string): Promise<string> =>
@@ -93,7 +95,7 @@ it('lists each container with its service, or the reason it has none', async ({
   services,
 }) => {
   await onHost(
-    `${RUN} --name web -p 8080:80 -l SERVICE_NAME=web ${CONSUL} 600
+    `${SERVE} --name web -p 8080:80 -l SERVICE_NAME=web ${CONSUL} 600
      ${RUN} --name bad -p 8081:80 -l SERVICE_NAME=bad -l SERVICE_CHECK_SCRIPT=true ${CONSUL} 600`,
   );
   await main.show('Topology');
@@ -247,7 +249,7 @@ it('lists the containers in the inspector, where Start asks about another instan
   const panel = page.getByTestId('inspector');
   await panel.getByTestId('container-web').getByText('web.service.consul:8080').waitFor();
   expect(await panel.getByTestId('stop-node1').isVisible()).toBe(false);
-  await onHost(`${RUN} --name successor -p 8082:80 -l SERVICE_NAME=web ${CONSUL} 600`);
+  await onHost(`${SERVE} --name successor -p 8082:80 -l SERVICE_NAME=web ${CONSUL} 600`);
   await kill('web');
   await panel.getByTestId('crash-start').click();
   await startStep(page, 'asking').getByText('The container successor runs on docker01.').waitFor();
@@ -268,7 +270,7 @@ it.runIf(more.MORE)('reports another crash, and refuses a container that was rep
     .getByText(/failed again.*exit code 3/)
     .waitFor();
   await page.getByTestId('close-start').click();
-  await onHost(`${RUN} --name other -p 8084:80 -l SERVICE_NAME=job ${CONSUL} 600`);
+  await onHost(`${SERVE} --name other -p 8084:80 -l SERVICE_NAME=job ${CONSUL} 600`);
   await start.click();
   await startStep(page, 'asking').waitFor();
   await onHost(`docker rm job; ${run.replace('run -d', 'create')}`);
@@ -335,7 +337,7 @@ it('notifies of a worker that crashes during the watch, and records the event', 
   await page.getByRole('tab', { name: 'Events' }).click();
   await page.getByTestId('events').getByText('mailer failed on docker01').waitFor({ timeout: 60_000 });
   // The watch in the background reads the hosts once a minute, or when the catalog changes.
-  await onHost(`${RUN} --name other -p 8085:80 -l SERVICE_NAME=other ${CONSUL} 600`);
+  await onHost(`${SERVE} --name other -p 8085:80 -l SERVICE_NAME=other ${CONSUL} 600`);
   await expect
     .poll(() => desktop.read(), { timeout: 120_000, interval: 1000 })
     .toContainEqual(expect.stringContaining('container mailer on docker01 crashed with exit code 137'));
@@ -389,7 +391,7 @@ it.runIf(more.MORE)(
   'records one event for a redeploy, with both images',
   async ({ page, main, overview }) => {
     const api = (tag: string): string =>
-      `docker tag ${CONSUL} api:${tag}; ${RUN} --name api -p 8090:80 -l SERVICE_NAME=api api:${tag} 600`;
+      `docker tag ${CONSUL} api:${tag}; ${SERVE} --name api -p 8090:80 -l SERVICE_NAME=api api:${tag} 600`;
     await onHost(api('1.4.0'));
     await main.show('Overview');
     await overview.cellIn('none', 'api').waitFor({ timeout: 60_000 });
