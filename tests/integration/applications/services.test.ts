@@ -227,7 +227,9 @@ describe('a service with an http check', () => {
     expect(summary.failed).toEqual([]);
     expect(await catalog(plain, 'web')).toEqual([]);
     expect(await catalog(plain, 'cache')).toEqual([]);
-    expect(await rootScript(plain, HOST, 'ls /opt/consul/config')).toBe('raftyard.json');
+    expect(await rootScript(plain, HOST, 'LC_ALL=C ls /opt/consul/config')).toBe(
+      'raftyard-node.json\nraftyard.json',
+    );
     expect(await startedAt(plain)).toBe(before);
     expect(await changesLeft(plain)).toBe(0);
   });

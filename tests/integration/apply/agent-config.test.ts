@@ -192,7 +192,7 @@ describe('a secured agent with config', () => {
       const { config: _, ...plain } = cluster;
       await applied(plain);
       expect(await put()).toBe(200);
-      expect(await sh('ls /opt/consul/config')).toBe('raftyard.json');
+      expect(await sh('LC_ALL=C ls /opt/consul/config')).toBe('raftyard-node.json\nraftyard.json');
       await applied(cluster);
     },
     400_000,
