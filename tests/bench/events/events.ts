@@ -29,6 +29,8 @@ export interface Event {
 
 /** Consul needs about this long to declare a node failed. */
 export const DETECTION_MS = 10_000;
+/** Three intervals and three timeouts of an HTTP check. */
+const THREE_FAILURES_MS = 30_000;
 
 /** Shell expressions for the IDs of a host's containers. */
 export const AGENT = '$(docker ps -aq -f label=raftyard.cluster)';
@@ -84,7 +86,7 @@ export function comparedEvents(stage: Stage, revive: Action) {
       title: 'Container hung',
       begin: on(client, signal('STOP', WEB)),
       end: revive,
-      showsAfterMs: DETECTION_MS,
+      showsAfterMs: THREE_FAILURES_MS,
     },
     'host-lost': {
       title: 'Client loses power',
