@@ -298,7 +298,6 @@ function desiredNode(context: Context, datacenter: Datacenter, node: Node): Desi
     ...files,
     ...settingsFiles(topology.workdir, node.config),
     ...(services?.file === undefined ? [] : [services.file]),
-    ...nameFiles(topology, node),
   ];
   const agent = context.agents.get(node.name);
   const secret = agent === undefined ? undefined : secretFileOf(topology, agent);
@@ -336,7 +335,8 @@ function desiredNode(context: Context, datacenter: Datacenter, node: Node): Desi
     wanAddress: wanAddress(host),
     ...defined({ httpApi }),
     workdir: topology.workdir,
-    files: [script, ...all],
+    // Only an export's script writes the name, so that the scripts of running clusters stay as they are.
+    files: [script, ...all, ...nameFiles(topology, node)],
     ...(node.role === 'server' && files.length > 0 ? { fileSettings: fileSettingsOf(topology) } : {}),
     ...configOf(node.config),
     ...combined(hooks(DESIRED_PARTS, 'onNode', 'dns').map((onNode) => onNode(placement))),

@@ -8,7 +8,7 @@ import { getImage } from './image.js';
 import { backupContainerName, CLUSTER_LABEL } from './labels.js';
 import { refuseIgnoredWal } from './log-store.js';
 import { mountText } from './mounts.js';
-import { parent } from './paths.js';
+import { nodeNamePath, parent } from './paths.js';
 import { runtimeArguments } from './runtime.js';
 import { askOthers, awaitOthers } from './script-gate.js';
 import { ownVolume, prepareRuntime, RUN_ONCE } from './script-runtime.js';
@@ -297,11 +297,12 @@ export function startScript(input: ScriptInput): string {
   return `${lines.join('\n')}\n`;
 }
 
-/** Returns the start script of an export; undefined if that is the one that apply writes. Apply checks the Raft log itself. */
+/** Returns the start script of an export; undefined if that is the one that apply writes. Apply checks the Raft log and writes the node's name itself. */
 export function exportedScript(desired: DesiredNode): string | undefined {
   const logCheck = refuseIgnoredWal(desired);
   const { clusterId, clusterName, node, role, image, container, volume, secret, workdir, files } = desired;
-  if (logCheck.length === 0) return undefined;
+  const hasNameFile = files.some(({ path }) => path === nodeNamePath(workdir));
+  if (logCheck.length === 0 && !hasNameFile) return undefined;
   const input = { clusterId, clusterName, node, role, image, container, workdir, logCheck };
   return startScript({ ...input, ...defined({ volume, secret }), files: files.slice(1) });
 }

@@ -12,7 +12,7 @@ import { changesHost } from '../../../src/shared/plan/step-kinds.js';
 import { english } from '../../../src/shared/text/index.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
-import { withFormerImage } from '../plan/recorded.js';
+import { withFormerImage, withNodeNames } from '../plan/recorded.js';
 import { updatesProgram } from './program-updates.js';
 
 const FOLDER = join(import.meta.dirname, '../../fixtures/deployed-by');
@@ -51,7 +51,7 @@ function recorded(version: string, form: string): Recorded {
   };
   const { topology, findings } = readTopology(document);
   if (topology === undefined) throw new Error(JSON.stringify(findings));
-  return { topology, ...rest, facts: withFormerImage(rest.facts) };
+  return { topology, ...rest, facts: withNodeNames(topology, withFormerImage(rest.facts)) };
 }
 
 const VERSIONS = readdirSync(FOLDER, { withFileTypes: true }).flatMap((entry) =>

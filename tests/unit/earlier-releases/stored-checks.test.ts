@@ -14,9 +14,9 @@ import { parseRegistrarStatus } from '../../../src/shared/capabilities/registrar
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { evaluate } from '../../../src/shared/doctor/index.js';
 import { parseReport } from '../../../src/shared/doctor/report.js';
-import { isStillValid, planApply } from '../../../src/shared/plan/index.js';
+import { isStillValid } from '../../../src/shared/plan/index.js';
 import { renderMessages } from '../../../src/shared/text/index.js';
-import { recordedCluster } from '../plan/recorded.js';
+import { planBesideNodeNames, recordedCluster } from '../plan/recorded.js';
 import { asReleased } from './as-released.js';
 import { updatesProgram } from './program-updates.js';
 import { expectWholeState, PASSPHRASE, savedPlanOf, storedBy } from './stored-by.js';
@@ -88,7 +88,10 @@ describe.each([
       if (saved === null) throw new Error('the plan is not recognized');
 
       const document = recordedCluster('default', situation, release).topology;
-      const plan = planApply(document, facts, { ...saved.options, secrets: (await openSecrets()).forPlan() });
+      const plan = planBesideNodeNames(document, facts, {
+        ...saved.options,
+        secrets: (await openSecrets()).forPlan(),
+      });
       const steps = plan.steps.filter((step) => !updatesProgram(topology, step));
       expect(isStillValid(saved.plan, { ...plan, steps })).toBe(true);
     },

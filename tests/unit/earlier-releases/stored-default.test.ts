@@ -9,11 +9,11 @@ import { readWork } from '../../../src/main/engine/state/work-files.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
 import { readSnapshot } from '../../../src/main/store/snapshots/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
-import { blockingIssues, planApply } from '../../../src/shared/plan/index.js';
+import { blockingIssues } from '../../../src/shared/plan/index.js';
 import { changesHost } from '../../../src/shared/plan/step-kinds.js';
 import type { Step } from '../../../src/shared/plan/types.js';
 import { fakeIo, raftyard } from '../cli/fake-io.js';
-import { recordedCluster } from '../plan/recorded.js';
+import { planBesideNodeNames, recordedCluster } from '../plan/recorded.js';
 import { expectWholeState, hostWith, PASSPHRASE, savedPlanOf, storedBy } from './stored-by.js';
 
 const RELEASE = '652b9840';
@@ -34,7 +34,7 @@ describe(`the default cluster of ${RELEASE}`, () => {
     const { topology, facts } = recordedCluster('default', situation, RELEASE);
     const saved = savedPlanOf(RELEASE, `default-${situation}`);
     const secrets = await ClusterSecrets.of(topology, await Vault.open(VAULT, PASSPHRASE));
-    const plan = planApply(topology, facts, { ...saved.options, secrets: secrets.forPlan() });
+    const plan = planBesideNodeNames(topology, facts, { ...saved.options, secrets: secrets.forPlan() });
     expect(plan.documentDigest).toBe(saved.plan.documentDigest);
     expect(blockingIssues(plan)).toEqual([]);
     expect(agentChanges(plan.steps)).toEqual(agentChanges(saved.plan.steps));

@@ -7,8 +7,8 @@ import { SecretAccess } from '../../../src/main/engine/secrets/access.js';
 import { hasUsedSharedFile } from '../../../src/main/engine/secrets/shared-file.js';
 import { readRecord } from '../../../src/main/engine/state/adoption-record.js';
 import type { HostConnection } from '../../../src/main/host/types.js';
-import { changeCount, isStillValid, planApply } from '../../../src/shared/plan/index.js';
-import { planBesideUpdates, recordedCluster } from '../plan/recorded.js';
+import { changeCount, isStillValid } from '../../../src/shared/plan/index.js';
+import { planBesideNodeNames, planBesideUpdates, recordedCluster } from '../plan/recorded.js';
 import {
   digestsIn,
   expectWholeJournal,
@@ -87,5 +87,5 @@ it.each([
 it.each(['imported', 'adopted-container'])(`the empty plan that ${RELEASE} saved is valid: %s`, (form) => {
   const { topology, facts } = recordedCluster(form, 'unchanged', RELEASE);
   const saved = savedPlanOf(RELEASE, `${form}-unchanged`);
-  expect(isStillValid(saved.plan, planApply(topology, facts, saved.options))).toBe(true);
+  expect(isStillValid(saved.plan, planBesideNodeNames(topology, facts, saved.options))).toBe(true);
 });

@@ -25,7 +25,7 @@ import { visibleIn } from '../../../src/shared/reading.js';
 import { renderMessages } from '../../../src/shared/text/index.js';
 import { readTopology } from '../../../src/shared/topology/index.js';
 import { isClaimId } from '../../../src/shared/values/claims.js';
-import { recordedCluster } from '../plan/recorded.js';
+import { planBesideNodeNames, recordedCluster } from '../plan/recorded.js';
 import { updatesProgram } from './program-updates.js';
 import {
   expectWholeJournal,
@@ -70,7 +70,7 @@ describe(`the default cluster of ${RELEASE}`, () => {
     const { topology, facts } = recordedCluster('default', situation, RELEASE);
     const saved = savedPlanOf(RELEASE, `default-${situation}`);
     const secrets = await secretsOf(topology);
-    const plan = planApply(topology, facts, { ...saved.options, secrets: secrets.forPlan() });
+    const plan = planBesideNodeNames(topology, facts, { ...saved.options, secrets: secrets.forPlan() });
     expect(plan.documentDigest).toBe(saved.plan.documentDigest);
     expect(approved(plan)).toEqual(approved(saved.plan));
     expect(approved(plan).changes.length === 0).toBe(situation === 'unchanged');
@@ -196,7 +196,10 @@ describe('the default cluster of 0db2500a5', () => {
 
       const secrets = (await openSecrets()).forPlan();
       const planOf = (one: typeof situation) =>
-        planApply(recordedCluster('default', one, release).topology, facts, { ...saved.options, secrets });
+        planBesideNodeNames(recordedCluster('default', one, release).topology, facts, {
+          ...saved.options,
+          secrets,
+        });
       const withoutUpdates = (plan: Plan): Plan => ({
         ...plan,
         steps: plan.steps.filter((step) => !updatesProgram(topology, step)),

@@ -84,7 +84,9 @@ describe('compose', () => {
     expect(exportTopology(modernTopology(), 'compose').map(({ path }) => path)).toEqual([
       'README.md',
       ...['docker01', 'docker02', 'docker03'].flatMap((host) =>
-        ['compose.yaml', '.env', 'config/raftyard.json', 'README.md'].map((file) => `${host}/${file}`),
+        ['compose.yaml', '.env', 'config/raftyard.json', 'config/raftyard-node.json', 'README.md'].map(
+          (file) => `${host}/${file}`,
+        ),
       ),
     ]);
     expect(exportTopology(seedTopology(), 'compose').map(({ path }) => path)).not.toContain(

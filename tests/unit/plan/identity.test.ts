@@ -4,11 +4,11 @@ import { afterAll, afterEach, describe, expect, expectTypeOf, it, vi } from 'vit
 import { toJson } from '../../../src/shared/json.js';
 import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
-import { isStillValid, planApply } from '../../../src/shared/plan/index.js';
+import { isStillValid } from '../../../src/shared/plan/index.js';
 import type { Plan, StepAction } from '../../../src/shared/plan/types.js';
 import { lastDuration } from '../../../src/shared/run/history.js';
 import { msg, type Rendered, renderMessages } from '../../../src/shared/text/index.js';
-import { FIXTURES, type RecordedCluster, recordedCluster } from './recorded.js';
+import { FIXTURES, planBesideNodeNames, type RecordedCluster, recordedCluster } from './recorded.js';
 
 const wording = vi.hoisted(() => {
   // The setup file has already loaded the real module.
@@ -31,7 +31,8 @@ afterEach(() => {
   wording.prefix = '';
 });
 
-const planOf = ({ topology, facts, options }: RecordedCluster): Plan => planApply(topology, facts, options);
+const planOf = ({ topology, facts, options }: RecordedCluster): Plan =>
+  planBesideNodeNames(topology, facts, options);
 const FORMS = readdirSync(join(FIXTURES, 'deployed-by/d311c59')).map((file) => file.replace('.json', ''));
 
 describe('rewording every message', () => {
@@ -98,8 +99,6 @@ describe('a plan that an earlier version saved', () => {
     ['192d44d6', 'plain', 'unchanged'],
     ['192d44d6', 'plain', 'option'],
     ['192d44d6', 'services', 'option'],
-    ['192d44d6', 'plain', 'empty'],
-    ['192d44d6', 'names', 'empty'],
     ['d311c59', 'plain', 'unchanged'],
   ] as const)('is valid while its actions are the same: %s, %s, %s', (commit, form, situation) => {
     const saved = savedBy(commit, `${form}-${situation}`);
@@ -107,14 +106,17 @@ describe('a plan that an earlier version saved', () => {
     const cluster = recordedCluster(form, situation);
     expect(planOf(cluster).id).not.toBe(saved.id);
     expect(isStillValid(saved, planOf(cluster))).toBe(true);
-    // The same document, and hosts that need other actions, or none any more.
-    const { facts } = recordedCluster(form, situation === 'empty' ? 'unchanged' : 'empty');
-    expect(isStillValid(saved, planOf({ ...cluster, facts }))).toBe(situation === 'empty');
+    // The same document, and hosts that need other actions.
+    const { facts } = recordedCluster(form, 'empty');
+    expect(isStillValid(saved, planOf({ ...cluster, facts }))).toBe(false);
   });
 
   it.each([
     // It writes another start script.
     ['d311c59', 'plain', 'option'],
+    // It writes the nodes' names.
+    ['192d44d6', 'plain', 'empty'],
+    ['192d44d6', 'names', 'empty'],
     // It bootstraps ACLs in another order.
     ['192d44d6', 'secured', 'empty'],
     // It keeps the agents from starting without their secrets.

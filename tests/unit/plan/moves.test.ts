@@ -84,7 +84,9 @@ describe('another working directory', () => {
       withState(found, () => ({ secretFiles, secured: [] })),
     );
     for (const { action } of stepsOfKind(planFor(moved, facts), 'workdir-copy', 'workdir-remove'))
-      expect(action).toMatchObject({ files: ['consul-start.sh', 'config/raftyard.json', '.secret/key'] });
+      expect(action).toMatchObject({
+        files: ['consul-start.sh', 'config/raftyard.json', 'config/raftyard-node.json', '.secret/key'],
+      });
   });
 
   it('is refused with an outdated gossip key, as without a move', () => {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { guardFilesOf } from '../../../src/shared/capabilities/port-guard/export/files.js';
 import { FORMER_REGISTRAR_IMAGES } from '../../../src/shared/capabilities/registrar/desired/image.js';
 import { desiredNodes, secretGuardPath } from '../../../src/shared/desired/index.js';
+import { nodeNamePath } from '../../../src/shared/desired/paths.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { draftOf } from '../../../src/shared/plan/first-draft.js';
@@ -33,10 +34,36 @@ export const withFormerImage = (facts: Facts): Facts =>
       : {},
   );
 
-/** Returns the facts after an apply has written the file that keeps older containers from starting without their secrets. */
+/** Returns the facts after an update has written the nodes' names, on the hosts that have an agent's files. */
+export function withNodeNames(topology: Topology, facts: Facts): Facts {
+  const nodes = desiredNodes(topology);
+  return changed(facts, ({ host, workdir }) => {
+    const isDeployed = workdir.files.some(({ path }) => path.endsWith('/raftyard.json'));
+    const names = (nodes.find((node) => node.host === host)?.files ?? [])
+      .filter(({ path }) => isDeployed && path === nodeNamePath(topology.workdir))
+      .filter(({ path }) => !workdir.files.some((file) => file.path === path))
+      .map(({ path, mode, content }) => ({ path, mode, sha256: sha256Hex(content) }));
+    return { workdir: { ...workdir, files: [...workdir.files, ...names] } };
+  });
+}
+
+/** Returns the plan without that update, which neither writes nor records the names, to compare it with a plan that a release saved. */
+export function planBesideNodeNames(topology: Topology, facts: Facts, options?: PlanOptions): Plan {
+  const plan = planApply(topology, withNodeNames(topology, facts), options);
+  const steps = plan.steps.map((step) => {
+    const { action } = step;
+    if (action.kind !== 'record') return step;
+    const files = action.state.files.filter(({ path }) => path !== nodeNamePath(topology.workdir));
+    return { ...step, action: { ...action, state: { ...action.state, files } } };
+  });
+  const beside = { ...plan, steps, factsDigest: factsDigest(facts) };
+  return { ...beside, id: planId(beside) };
+}
+
+/** Returns the facts after an apply has written the file that keeps older containers from starting without their secrets, and the names. */
 export function withSecretGuards(topology: Topology, facts: Facts): Facts {
   const { nodes } = draftOf(topology, facts);
-  return changed(facts, ({ host, workdir }) => {
+  return changed(withNodeNames(topology, facts), ({ host, workdir }) => {
     const guards = (nodes.find((node) => node.host === host)?.files ?? [])
       .filter(({ path }) => path === secretGuardPath(topology.workdir))
       .map(({ path, mode, content }) => ({ path, mode, sha256: sha256Hex(content) }));
@@ -65,7 +92,7 @@ export function withUpdatedPrograms(topology: Topology, facts: Facts): Facts {
 /** Returns the plan for these facts without that update, to compare it with a plan that a release saved. */
 export function planBesideUpdates(topology: Topology, facts: Facts, options: PlanOptions): Plan {
   const plan = {
-    ...planApply(topology, withUpdatedPrograms(topology, facts), options),
+    ...planBesideNodeNames(topology, withUpdatedPrograms(topology, facts), options),
     factsDigest: factsDigest(facts),
   };
   return { ...plan, id: planId(plan) };

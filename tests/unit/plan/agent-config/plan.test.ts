@@ -81,7 +81,7 @@ describe('a change of config', () => {
     });
     expect(stepsOfKind(plan, 'config-validate').map(({ action }) => action)).toMatchObject([
       {
-        files: ['raftyard', 'secret', 'services'].map((name) => ({
+        files: ['raftyard', 'raftyard-node', 'secret', 'services'].map((name) => ({
           path: expect.stringContaining(`/${name}.json`),
         })),
       },
@@ -172,6 +172,7 @@ describe('config', () => {
     ]);
     expect(node?.files.slice(1).map(({ content }) => content)).toEqual([
       expect.stringContaining('"enable_local_script_checks": true'),
+      expect.stringContaining('"node_name": "node1"'),
     ]);
   });
 
