@@ -43,6 +43,13 @@ const unconfirmedCheck = (id: string): CheckDefinition => ({
   Status: 'critical',
 });
 
+/**
+ * While a check stays critical, the agent delays a new output by minutes, but not if the notes change. A check has these until it has asked
+ * its new target, so that the catalog shows the real error instead of the redirect.
+ */
+const NOTES = 'The registrar has followed a redirect.';
+const REDIRECT_OUTPUT = /^HTTP \S+ \S+ 3\d\d\b/;
+
 const isSameCheck = (a: HttpCheck, b: HttpCheck): boolean => JSON.stringify(a) === JSON.stringify(b);
 
 export class ResolvedChecks {
@@ -127,13 +134,18 @@ export class ResolvedChecks {
     if (!isUnchanged) this.onChange();
   }
 
-  /** Returns a service with its resolved check; the same object if that is the labeled one. */
-  aimed(service: ServiceDefinition): ServiceDefinition {
+  /** Returns a service with its resolved check; the same object if that is the labeled one. @param output the check's latest */
+  aimed(service: ServiceDefinition, output = ''): ServiceDefinition {
     const { resolution, labeled } = this.#entries.get(service.ID) ?? {};
     if (resolution === undefined) return service;
     const wouldLeave = this.#followsRedirects && resolution.outcome === 'endless';
     if (resolution.check === labeled && !wouldLeave) return service;
-    const resolved = wouldLeave ? { ...resolution.check, Interval: NEVER } : resolution.check;
+    const hidesError = ['fails', 'missing'].includes(resolution.outcome) && REDIRECT_OUTPUT.test(output);
+    const resolved = {
+      ...resolution.check,
+      ...(wouldLeave ? { Interval: NEVER } : {}),
+      ...(hidesError ? { Notes: NOTES } : {}),
+    };
     const Checks = service.Checks.map(({ Status, ...check }) => ({
       ...(check.CheckID === resolved.CheckID ? resolved : check),
       ...(Status === undefined ? {} : { Status }),

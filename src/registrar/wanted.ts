@@ -8,7 +8,7 @@ import type {
 } from '../shared/capabilities/registrar/labels/types.js';
 import type { AgentState } from './agent.js';
 import { type Checked, checkedOf, withKnownHealth } from './checked.js';
-import { type FirstPassState, FirstPasses, SHORT_INTERVAL_MS } from './first-pass.js';
+import { FirstPasses, type FirstPassState, SHORT_INTERVAL_MS } from './first-pass.js';
 import type { Mapper } from './mapper.js';
 import type { Network } from './network.js';
 import { Replacements } from './replacements.js';
@@ -54,12 +54,13 @@ export class WantedServices {
 
     const services = all.map((one) => {
       const { ID } = one.service;
-      const aimed = this.#resolved.aimed(one.service);
+      const output = outputs.get(labelCheckId(ID));
+      const aimed = this.#resolved.aimed(one.service, output);
       const known = mapper.withKnownFields(
         aimed === one.service ? aimed : mapper.revised(aimed),
         this.unknownFields,
       );
-      const fitted = mapper.withWholeOutput(known, outputs.get(labelCheckId(ID)));
+      const fitted = mapper.withWholeOutput(known, output);
       const timed = waiting.has(ID) ? mapper.withShortInterval(fitted) : fitted;
       const revised = stamped(timed, { startedAt: startOf(one.container), updatedAt });
       return withKnownHealth(this.#resolved.guarded(revised, one), one);

@@ -355,6 +355,9 @@ describe('a check', () => {
       reason?.includes('Check a path that answers 200'),
     );
     expect(advised?.map(({ name }) => name)).toEqual(['redirect-5', 'redirect-6', 'redirect-7']);
+    // The catalog shows the error of a broken release, and not the redirect before it.
+    const inCatalog = () => curl('docker01', '', '/v1/health/checks/redirect-1');
+    if (canStopRedirects) await expect.poll(inCatalog, { timeout: 30_000 }).toContain('/login: 500');
     await on('docker02', `docker rm -f deaf elsewhere ${REDIRECTS.map(({ name }) => name).join(' ')}`);
   }, 180_000);
 

@@ -115,6 +115,23 @@ describe.skipIf(process.platform === 'win32')('the registrar’s checks', () => 
       expect([path(), agent.writes]).toEqual(['/login', ['register a']]);
     });
 
+    it('change their notes once the output shows the target’s error, which makes the agent publish it', async () => {
+      const notesAt = async (Output: string) => {
+        agent.checks.set('service:a', {
+          CheckID: 'service:a',
+          ServiceID: 'a',
+          Interval: '10s',
+          Status: 'critical',
+          Output,
+        });
+        await settle();
+        return agent.definitions.get('service:a')?.Notes;
+      };
+      pages = { '/': '/login', '/login': 500 };
+      expect(await notesAt('HTTP GET http://10.0.0.1:8080/: 302 Found Output: ')).toBeDefined();
+      expect(await notesAt('HTTP GET http://10.0.0.1:8080/login: 500 Error Output: ')).toBeUndefined();
+    });
+
     it('keep the target through a restart of the registrar, also in a slow moment', async () => {
       await stop();
       pages = {};
