@@ -6,6 +6,13 @@ export interface PortBinding {
   readonly HostPort?: string;
 }
 
+/** A container's place in one of Docker's networks. An address that it lacks is empty. */
+interface NetworkEndpoint {
+  readonly Gateway?: string;
+  readonly IPAddress?: string;
+  readonly GlobalIPv6Address?: string;
+}
+
 /** What a Swarm task belongs to; `unknown` if no manager answered. */
 export type SwarmMode = 'service' | 'job' | 'unknown';
 
@@ -44,7 +51,7 @@ export interface InspectedContainer {
   };
   readonly NetworkSettings?: {
     readonly Ports?: Readonly<Record<string, readonly PortBinding[] | null>> | null;
-    readonly Networks?: Readonly<Record<string, { readonly Gateway?: string } | null>> | null;
+    readonly Networks?: Readonly<Record<string, NetworkEndpoint | null>> | null;
   };
 }
 
@@ -90,6 +97,8 @@ export interface HostOptions extends MappingOptions {
   readonly isBridged?: (address: string) => boolean;
   /** IDs of the containers that have a service at the agent. */
   readonly registered?: ReadonlySet<string>;
+  /** Containers created before this time, in milliseconds since 1970, keep their kind of check: see earlier.ts. */
+  readonly updatedAt?: number;
 }
 
 export type CheckStatus = 'passing' | 'warning' | 'critical';
@@ -164,10 +173,16 @@ export type Reason =
     }
   | RuntimeReason;
 
+/** Why a container from before its host's update would fail its check once it is replaced. */
+export type ReplacementFailure = 'replacement-not-listening' | 'replacement-redirected';
+
 /** Reasons that only the running registrar knows; they are in its status file. */
 export type RuntimeReason =
   | { readonly code: 'stopping' }
-  | { readonly code: 'id-taken' | 'redeploying'; readonly id: string }
+  | {
+      readonly code: 'id-taken' | 'redeploying' | 'check-ends-nowhere' | ReplacementFailure;
+      readonly id: string;
+    }
   | { readonly code: 'unreadable'; readonly detail: string }
   | { readonly code: 'refused' | 'removal-refused'; readonly id: string; readonly detail: string };
 
