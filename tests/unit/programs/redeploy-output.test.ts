@@ -12,6 +12,8 @@ const until = (file: string): string => `until [ -e ${file} ]; do sleep 0.05; do
 const LEAVES = `{ ${until('begun')}; exec <&-; : >gone; }`;
 /** Calls the program in a process group of its own, as a terminal or sshd does. */
 const IN_GROUP = `setsid bash ${FILE.path} web ship`;
+/** For the command, whose parent leads that group. */
+const signalGroup = (signal: string): string => `kill -${signal} -$PPID`;
 const REDEPLOY = `bash ${FILE.path} web ship`;
 
 const numbers = (count: number): string =>
@@ -29,16 +31,31 @@ describe('the program', () => {
   const job = jobWith.bind(undefined, 'bash');
 
   it('finishes the command and the turn after SIGHUP to all of its processes', async () => {
-    const { code, stdout } = await job(IN_GROUP, 'kill -HUP 0; echo on; exit 7');
+    const { code, stdout } = await job(IN_GROUP, `${signalGroup('HUP')}; echo on; exit 7`);
     expect([code, stdout]).toEqual([7, 'on\nredeploy: passes\n']);
   });
 
   it('keeps its lease after SIGHUP, and follows the checks after another', async () => {
     const docker = `${NEXT}; read -r a; echo run; ${until('hung-up')}; read -r a; read -r b; read -r c; echo "$a $b $c" >renewed
       next; kill -HUP 0; echo 'say passes'; echo exit 0`;
-    const ship = `kill -HUP 0; : >hung-up; ${until('renewed')}`;
+    const ship = `${signalGroup('HUP')}; : >hung-up; ${until('renewed')}`;
     const { host, code, stdout } = await job(IN_GROUP, ship, docker);
     expect([code, stdout, host.read('renewed')]).toEqual([0, 'redeploy: passes\n', 'renew renew renew\n']);
+  });
+
+  it('passes on a SIGTERM to all of its processes, as from timeout', async () => {
+    const ship = `trap 'echo stopped; exit 7' TERM; ${signalGroup('TERM')}; sleep 10; echo never`;
+    expect((await job(IN_GROUP, ship)).stdout).toMatch(/^stopped\n/);
+  });
+
+  it('waits for the command although its caller exports job control', async () => {
+    const { code } = await job(`env SHELLOPTS=monitor ${REDEPLOY}`, 'sleep 0.3; exit 7');
+    expect(code).toBe(7);
+  });
+
+  it('runs a script without a first line in bash', async () => {
+    const script = `echo '[[ a ]] && exit 7' >plain; chmod +x plain; bash ${FILE.path} web ./plain`;
+    expect((await job(script, '')).code).toBe(7);
   });
 
   /** Lets something happen once the program listens, and then offers to run the command. */
@@ -78,7 +95,7 @@ describe.each(['bash', 'busybox'] as const)('the streams, with the tools beside 
 
   it('ends the command and the turn with Ctrl-C, and prints the last words of the command', async () => {
     const ship = `trap 'sleep 0.3; echo canceled; trap - INT; kill -INT $$' INT
-      echo begun; ${until('seen')}; kill -INT 0; echo never`;
+      echo begun; ${until('seen')}; ${signalGroup('INT')}; sleep 10; echo never`;
     const { host, code, stdout } = await job(`${IN_GROUP} | { read -r; : >seen; cat; }`, ship);
     expect([code, stdout, host.read('ended')]).toEqual([130, 'canceled\n', undefined]);
   });
@@ -123,15 +140,5 @@ describe.each(['bash', 'busybox'] as const)('the streams, with the tools beside 
   it('works without stderr', async () => {
     const { code, stdout } = await job(`${REDEPLOY} 2>&-`, 'echo shipped');
     expect([code, stdout]).toEqual([0, 'shipped\nredeploy: passes\n']);
-  });
-
-  it.each([
-    ['', '0 1 2'],
-    ['| cat', '0 2'],
-    ['2>/dev/null', '0 1'],
-  ])('leaves the command its terminal with "%s"', async (redirection, streams) => {
-    const ship = 'for one in 0 1 2; do [ ! -t $one ] || found="$found $one"; done; echo $found >terminals';
-    const { host } = await job(`/usr/bin/script -qec "${REDEPLOY} ${redirection}" /dev/null`, ship);
-    expect(host.read('terminals')).toBe(`${streams}\n`);
   });
 });

@@ -41,24 +41,49 @@ relay() {
   while read -r; do :; done
 }
 
+# Reads the reports of copy_to_terminal, and empties that function's input while one write has been blocked for five seconds.
+discard_while_blocked() {
+  while read -r raftyard_report; do
+    [ "$raftyard_report" = writing ] || continue
+    read -r -t 5 && continue
+    cat <&"$raftyard_input" >/dev/null &
+    read -r
+    kill -KILL %%
+  done
+}
+
+# A write to a lost terminal can block instead of failing, as it does under sudo-rs. So another process watches each write.
+## One read of dd returns what is there, also an unfinished line. The dot keeps the final line breaks.
+copy_to_terminal() {
+  local LC_ALL=C
+  exec {raftyard_input}<&0
+  exec {raftyard_reports}> >(discard_while_blocked)
+  while raftyard_part=$(dd bs=4096 count=1 && echo .) && [ "$raftyard_part" != . ]; do
+    echo writing >&"$raftyard_reports"
+    printf %s "${raftyard_part%.}"
+    echo written >&"$raftyard_reports"
+  done
+}
+
 # Copies its input, and discards the rest once nobody reads the copy. Only the end of the input stops it, so that a command can still
 # print while it handles a signal. It holds nothing else open, because a background child of the command can keep it alive.
 ## Unlike `tee -p`, this also works with BusyBox and with coreutils before 8.24.
 pass_on() {
   trap '' INT QUIT TERM
   exec 2>/dev/null {raftyard_from}<&- {raftyard_to}>&- {raftyard_alive}>&-
-  cat || cat >/dev/null
+  if [ -t 1 ]; then copy_to_terminal; else cat; fi
+  cat >/dev/null
 }
 
-needs_reader() { [ -e "/dev/fd/$1" ] && [ ! -t "$1" ]; }
+is_open() { [ -e "/dev/fd/$1" ]; }
 
-# Sends all further output through pass_on, unless it goes to a terminal. Ignoring SIGPIPE would not do: a Go program such as docker
-# still dies of it. Streams with one destination share a reader, which keeps their order.
+# Sends all further output through pass_on. Ignoring SIGPIPE would not do: a Go program such as docker still dies of it. Streams with one
+# destination share a reader, which keeps their order.
 protect_output() {
   local raftyard_shared=''
   [ ! /dev/fd/1 -ef /dev/fd/2 ] || raftyard_shared=yes
-  if needs_reader 1; then exec > >(pass_on) && raftyard_readers[1]=$!; fi
-  needs_reader 2 || return 0
+  if is_open 1; then exec > >(pass_on) && raftyard_readers[1]=$!; fi
+  is_open 2 || return 0
   if [ -n "$raftyard_shared" ]; then exec 2>&1; else exec 2> >(exec >&2 && pass_on) && raftyard_readers[2]=$!; fi
 }
 
@@ -90,6 +115,24 @@ finish() {
 # A failed write means that the caller has gone, for whom no release should begin.
 stop_unless_begun() { [ -n "$raftyard_ran" ] || exit 1; }
 
+# Reads the command's process ID, and then passes on the signals that this program's whole process group gets, such as that of Ctrl-C.
+pass_signals() {
+  trap 'kill -INT -- "-$raftyard_group"' INT
+  trap 'kill -QUIT -- "-$raftyard_group"' QUIT
+  trap 'kill -TERM -- "-$raftyard_group"' TERM
+  read -r raftyard_group || return
+  ## Some versions of bash run a trap only when `read` has returned.
+  while read -r -t 0.2 || (($? > 128)); do :; done
+}
+
+# Becomes the command, in a session of its own. Ignoring SIGHUP is not enough, because docker and Node.js listen for it again.
+## The inner bash runs a script without "#!", which setsid would refuse or give to sh.
+become_command() {
+  # shellcheck disable=SC2016
+  ! type -P setsid >/dev/null || set -- setsid "$BASH" -c 'exec -- "$@"' redeploy "$@"
+  exec -- "$@" {raftyard_from}<&- {raftyard_to}>&- {raftyard_alive}>&- {raftyard_signals}>&-
+}
+
 # A release that has begun must finish, or the old container may stay stopped. So the command and the turn outlast the caller's terminal
 # or SSH client. The turn must last as long as the command, so SIGTERM does not end this program meanwhile. Unlike an ignored signal, a
 # trapped one is not inherited by the command. A registrar that wants the command's process ID says so after "run".
@@ -97,11 +140,15 @@ run_command() {
   trap '' HUP
   trap : TERM PIPE
   protect_output
+  exec {raftyard_signals}> >(pass_signals 2>/dev/null)
+  ## In the background, the command would ignore SIGINT, and a shell script could not undo that.
   (
+    echo "$BASHPID" >&"$raftyard_signals"
     [ -z "$raftyard_text" ] || tell started "$BASHPID"
-    exec -- "$@" {raftyard_from}<&- {raftyard_to}>&- {raftyard_alive}>&-
+    become_command "$@"
   )
   local raftyard_code=$?
+  exec {raftyard_signals}>&-
   trap - TERM
   tell ended "$raftyard_code"
 }
@@ -122,6 +169,11 @@ while (($#)); do
 done
 (($#)) || { warn 'Name the services, and then the command.' && usage >&2 && exit 2; }
 type -P -- "$1" >/dev/null || { warn "$1 is not a program. Name the services first, and then the command." && exit 2; }
+
+# Ctrl-Z would stop the lease and the readers, but not the command.
+trap '' TSTP
+## With job control, which an exported SHELLOPTS turns on, setsid would fork and return at once.
+set +m
 
 coproc raftyard_pipes { relay; }
 exec {raftyard_from}<&"${raftyard_pipes[0]}"- {raftyard_to}>&"${raftyard_pipes[1]}"-
