@@ -1,13 +1,15 @@
-/** What stands behind the proxies: the application on two hosts, a copy of it with the guide's threshold, and their database. */
+/** What stands behind the proxies: the application on two hosts, and its database. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { commandLine } from '../../../src/shared/shell/quote.js';
 import type { Machine } from '../../lifecycle/machine.js';
 import { programText } from './program.js';
-import { THRESHOLD_COPY, thresholdLabels, WEB_PORT, webLabels } from './recipes.js';
+import { WEB_PORT, webLabels } from './recipes.js';
 
 /** Longer than a failing check and the ten seconds for which the guide's Caddy retries. */
 export const SLOW_MOMENT_MS = 25_000;
-export const OUTAGE_MS = 15_000;
+export const OUTAGE_MS = 35_000;
+/** By then, three checks have failed on both hosts, and the name is empty. */
+const RESTART_AFTER_MS = 20_000;
 
 const DATABASE_PORT = 5432;
 /** The check only needs a server whose container can stop. */
@@ -50,31 +52,24 @@ export class Backend {
       `docker run -d --name database -p ${DATABASE_PORT}:${DATABASE_PORT} ${database}`,
     );
     await this.shipping.equip(application);
-    await Promise.all(this.webHosts.map((host) => this.#startThresholdCopy(host, application)));
     await this.shipping.release();
-  }
-
-  async #startThresholdCopy(host: Machine, { file, args }: Application): Promise<void> {
-    const { image, folder } = this.shipping;
-    const labels = Object.entries(thresholdLabels()).flatMap(([key, value]) => ['-l', `${key}=${value}`]);
-    const options = ['-h', host.name, '-p', `${THRESHOLD_COPY.port}:${WEB_PORT}`, '-v', `${folder}:/app:ro`];
-    await host.run(
-      commandLine(['docker', 'run', '-d', ...options, ...labels, image, 'node', `/app/${file}`, ...args]),
-    );
   }
 
   /** Sends one slow request to every instance, and waits for the answers. */
   async slowMoment(): Promise<void> {
-    const occupy = (host: Machine) =>
-      [WEB_PORT, THRESHOLD_COPY.port].map((port) =>
-        host.run(`curl -fsS '127.0.0.1:${port}/slow?ms=${SLOW_MOMENT_MS}'`),
-      );
-    await Promise.all(this.webHosts.flatMap(occupy));
+    await Promise.all(
+      this.webHosts.map((host) => host.run(`curl -fsS '127.0.0.1:${WEB_PORT}/slow?ms=${SLOW_MOMENT_MS}'`)),
+    );
   }
 
+  /** Stops the database. Meanwhile one instance restarts, which makes a proxy retry while the name is empty. */
   async databaseOutage(): Promise<void> {
     await this.databaseHost.run('docker kill database');
-    await sleep(OUTAGE_MS);
+    await Promise.all([sleep(OUTAGE_MS), sleep(RESTART_AFTER_MS).then(() => this.#restartOne())]);
     await this.databaseHost.run('docker start database');
+  }
+
+  async #restartOne(): Promise<void> {
+    await this.webHosts[0]?.run(`cd ${this.shipping.folder} && docker compose restart web`);
   }
 }

@@ -5,20 +5,14 @@ import { Backend, type Shipping } from './backend.js';
 import type { Caller, Plan } from './caller.js';
 import { Front } from './front.js';
 import { outcomeOf, type Period } from './outcome.js';
-import { type ProxyName, THRESHOLD_COPY, WEB_PORT } from './recipes.js';
+import { type ProxyName, WEB_PORT } from './recipes.js';
 import { type EventKind, type Figures, PATIENT_MS, type Report, reportOf, TIMEOUT_MS } from './report.js';
 import { Trial } from './trial.js';
 
 const WEB = `http://web.service.consul:${WEB_PORT}/`;
-const WITH_THRESHOLD = `http://${THRESHOLD_COPY.name}.service.consul:${THRESHOLD_COPY.port}/`;
 
 const POOL: Caller = { title: 'Node’s `fetch`, no proxy', url: WEB };
-const DIRECT: readonly Caller[] = [
-  POOL,
-  { title: '`fetch`, threshold', url: WITH_THRESHOLD },
-  { title: 'New connections', url: WEB, reconnects: true },
-  { title: 'New connections, threshold', url: WITH_THRESHOLD, reconnects: true },
-];
+const RECONNECTING: Caller = { title: 'New connections', url: WEB, reconnects: true };
 
 interface Setting {
   /** The first host gets the proxies and the database, and the others the application. */
@@ -84,7 +78,7 @@ export async function measureProxies(setting: Setting): Promise<Report> {
     );
     const bothHosts = await measure(
       front,
-      { callers: [...Object.values(proxies), ...DIRECT], timeoutMs: PATIENT_MS },
+      { callers: [...Object.values(proxies), POOL, RECONNECTING], timeoutMs: PATIENT_MS },
       inEachRound(() => [
         ['slowMoment', () => trial.failChecks('slowMoment')],
         ['databaseOutage', () => trial.failChecks('databaseOutage')],

@@ -11,9 +11,6 @@ export const DOMAIN = 'shop.example';
 /** Has the same path on the proxies' host and in its containers. */
 export const FOLDER = '/srv/proxies';
 export const WEB_PORT = 8080;
-/** The service that differs from `web` only by the guide's threshold. */
-export const THRESHOLD_COPY = { name: 'threshold', port: 8081 } as const;
-export const THRESHOLD_LABEL = 'SERVICE_CHECK_FAILURES_BEFORE_CRITICAL';
 
 export interface Recipe {
   readonly program: ProxyName;
@@ -35,10 +32,17 @@ function internetExample(name: string): string {
   return text;
 }
 
-function withFixedUpstreams(caddyfile: string, addresses: readonly string[]): string {
+/** Puts the practice hosts in the place of the guide's. */
+function withUpstreams(caddyfile: string, addresses: readonly string[]): string {
+  const listed = /(?<=reverse_proxy )[\d.: ]+(?= \{)/;
+  if (!listed.test(caddyfile)) throw new Error('the guide’s Caddyfile has no static upstreams');
+  return caddyfile.replace(listed, addresses.map((address) => `${address}:${WEB_PORT}`).join(' '));
+}
+
+function withoutLookup(caddyfile: string): string {
   const lookup = /dynamic srv [^}]*\}/;
   if (!lookup.test(caddyfile)) throw new Error('the guide’s Caddyfile has no dynamic upstreams');
-  return caddyfile.replace(lookup, `to ${addresses.map((address) => `${address}:${WEB_PORT}`).join(' ')}`);
+  return caddyfile.replace(lookup, '');
 }
 
 function haproxyBackend(bridge: string): string {
@@ -51,19 +55,11 @@ function haproxyBackend(bridge: string): string {
 const labelsIn = (compose: string, service: string): Record<string, string> =>
   parse(compose).services[service].labels;
 
-const checkedLabels = () => labelsIn(internetExample('web/compose.yaml'), 'web');
-
 /** Returns the labels of the guide's two web containers: Traefik's, with the check of Caddy's. */
 export const webLabels = (): Record<string, string> => ({
   ...labelsIn(guideExample('web/compose.yaml'), 'web'),
-  ...checkedLabels(),
+  ...labelsIn(internetExample('web/compose.yaml'), 'web'),
 });
-
-export function thresholdLabels(): Record<string, string> {
-  const failures = labelsIn(guideExample('back/compose.yaml'), 'redis')[THRESHOLD_LABEL];
-  if (failures === undefined) throw new Error(`the guide has no example of ${THRESHOLD_LABEL}`);
-  return { ...checkedLabels(), SERVICE_NAME: THRESHOLD_COPY.name, [THRESHOLD_LABEL]: failures };
-}
 
 /** Caddy signs its own certificate, and so contacts no authority. */
 const WITHOUT_ACME = '{\n\tlocal_certs\n\tskip_install_trust\n}\n';
@@ -100,11 +96,11 @@ function caddy(name: RecipeName, port: number, caddyfile: string): Omit<Recipe, 
  */
 export function recipes(bridge: string, webAddresses: readonly string[]): Record<RecipeName, Recipe> {
   const { traefik } = parse(guideExample('traefik/compose.yaml')).services;
-  const caddyfile = internetExample('caddy/conf/Caddyfile');
+  const caddyfile = withUpstreams(internetExample('caddy/conf/Caddyfile'), webAddresses);
   return {
     caddy: { ...caddy('caddy', 443, caddyfile), title: (version) => `Caddy ${version}` },
     fixed: {
-      ...caddy('fixed', 8443, withFixedUpstreams(caddyfile, webAddresses)),
+      ...caddy('fixed', 8443, withoutLookup(caddyfile)),
       title: () => 'Caddy, fixed upstreams',
     },
     traefik: {

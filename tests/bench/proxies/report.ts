@@ -2,7 +2,6 @@
 import { range, total, type Verdict, within } from '../lib/report.mjs';
 import { OUTAGE_MS, SLOW_MOMENT_MS } from './backend.js';
 import type { Outcome } from './outcome.js';
-import { THRESHOLD_LABEL, thresholdLabels } from './recipes.js';
 
 export const TIMEOUT_MS = 5000;
 /** Callers outwait the slow moment, or its requests would fail through any proxy. */
@@ -52,14 +51,31 @@ function oneHostVerdicts(figures: Figures): Verdict[] {
   ];
 }
 
-function noWorseThanFixed({ titles, bothHosts }: Measurement, kind: EventKind, event: string): Verdict {
-  const failedThrough = (wanted: string): number => {
-    const figures = bothHosts.find(({ title }) => title === wanted);
-    if (figures === undefined) throw new Error(`${wanted} was not measured`);
-    return failedIn(figures, kind);
-  };
-  const what = `${titles.caddy}: failed in ${event}, against fixed upstreams`;
-  return within(what, failedThrough(titles.caddy), failedThrough(titles.fixed), 'requests');
+function figuresOf({ bothHosts }: Measurement, wanted: string): Figures {
+  const figures = bothHosts.find(({ title }) => title === wanted);
+  if (figures === undefined) throw new Error(`${wanted} was not measured`);
+  return figures;
+}
+
+/** Returns the callers that find the instances through Raftyard. */
+const callersByName = ({ titles, bothHosts }: Measurement): Figures[] =>
+  bothHosts.filter(({ title }) => title !== titles.fixed);
+
+function noWorseThanFixed(
+  measurement: Measurement,
+  caller: Figures,
+  kind: EventKind,
+  event: string,
+): Verdict {
+  const fixed = figuresOf(measurement, measurement.titles.fixed);
+  const what = `${caller.title}: failed in ${event}, against fixed upstreams`;
+  return within(what, failedIn(caller, kind), failedIn(fixed, kind), 'requests');
+}
+
+/** Returns the fewest and the most failures of the callers by name. */
+function extremesIn(measurement: Measurement, kind: EventKind): string {
+  const failures = callersByName(measurement).map((figures) => failedIn(figures, kind));
+  return `${Math.min(...failures)} / ${Math.max(...failures)}`;
 }
 
 function oneHostRow(figures: Figures): string {
@@ -90,8 +106,10 @@ export function reportOf(measurement: Measurement): Report {
   const { consulVersion, rounds, titles, oneHost, bothHosts } = measurement;
   const verdicts = [
     ...oneHost.filter(({ title }) => title !== titles.fixed).flatMap(oneHostVerdicts),
-    noWorseThanFixed(measurement, 'slowMoment', 'slow moments'),
-    noWorseThanFixed(measurement, 'databaseOutage', 'database outages'),
+    ...callersByName(measurement).map((caller) =>
+      noWorseThanFixed(measurement, caller, 'slowMoment', 'slow moments'),
+    ),
+    noWorseThanFixed(measurement, figuresOf(measurement, titles.caddy), 'databaseOutage', 'database outages'),
   ];
   const heading = (callers: readonly Figures[], kind: EventKind, events: string): string =>
     `Failed of ${range(callers.map((figures) => sentIn(figures, kind)))} in ${rounds} ${events}`;
@@ -103,11 +121,12 @@ Compose. Each caller sends 10 requests a second, GET and POST, with keep-alive a
 |---|---|---|---|
 ${oneHost.map(oneHostRow).join('\n')}
 
-Then the checks fail on both hosts: all requests wait for one that takes ${SLOW_MOMENT_MS / 1000} s, or a database that only the check uses stops for ${OUTAGE_MS / 1000} s.
-Callers now wait ${PATIENT_MS / 1000} s. *New connections* look up the name for each request. *Threshold* is \`${THRESHOLD_LABEL}=${thresholdLabels()[THRESHOLD_LABEL]}\`.
+Then the checks fail on both hosts: all requests wait for one that takes ${SLOW_MOMENT_MS / 1000} s, or a database that only the check uses stops for ${OUTAGE_MS / 1000} s,
+in which one instance restarts. Callers now wait ${PATIENT_MS / 1000} s. *New connections* look up the name for each request. The labels are the guide's, which set no times or thresholds.
 
 | Caller | ${heading(bothHosts, 'slowMoment', 'slow moments')} | ${heading(bothHosts, 'databaseOutage', 'outages')} |
 |---|---|---|
-${bothHosts.map(bothHostsRow).join('\n')}`;
+${bothHosts.map(bothHostsRow).join('\n')}
+| **Best / worst caller by name** | ${extremesIn(measurement, 'slowMoment')} | ${extremesIn(measurement, 'databaseOutage')} |`;
   return { verdicts, body };
 }

@@ -11,7 +11,7 @@ import type { RecipeName } from './recipes.js';
 
 /** A caller may look healed before Consul has noticed the silence. */
 const SHORTEST_SILENCE_MS = 15_000;
-/** Longer than the interval of the checks, so that a threshold counts the next event from zero. */
+/** Longer than the interval of the checks, so that the next event's failures are counted from zero. */
 const RECOVERY_MS = 6000;
 const PATIENCE_MS = 120_000;
 

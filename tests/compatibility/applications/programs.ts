@@ -13,6 +13,8 @@ import { temporaryFolder } from '../../support/temporary.js';
 
 const SPRING = 'tests/compatibility/applications/spring';
 const TRAEFIK = 'traefik=3.7.1';
+/** Newer releases than that of conda-forge exist only as source, which takes minutes to compile. */
+const OTHER_CADDY = process.env.RAFTYARD_TEST_CADDY;
 
 async function run(program: string, ...args: string[]): Promise<void> {
   await promisify(execFile)(program, args, { maxBuffer: 64e6 }).catch((error: NodeJS.ErrnoException) => {
@@ -63,7 +65,7 @@ export async function conda(spec: string): Promise<string> {
 interface Image {
   /** Dockerfile instructions. */
   readonly changes: readonly string[];
-  /** Files of this repository that it is built from. */
+  /** Files that it is built from. */
   readonly sources?: readonly string[];
   readonly build: (root: string) => Promise<void>;
 }
@@ -97,10 +99,10 @@ const IMAGES = {
       'ENV XDG_CONFIG_HOME=/config XDG_DATA_HOME=/data',
       'CMD ["caddy", "run", "--config", "/etc/caddy/Caddyfile", "--adapter", "caddyfile"]',
     ],
-    // Debian's Caddy is too old for the guide's `grace_period`.
+    sources: OTHER_CADDY === undefined ? [] : [OTHER_CADDY],
     build: async (root) => {
       await debian(root, 'libc6');
-      cpSync(await conda('caddy=2.11.2'), join(root, 'usr/bin/caddy'));
+      cpSync(OTHER_CADDY ?? (await conda('caddy=2.11.2')), join(root, 'usr/bin/caddy'));
     },
   },
   'traefik:v3': {

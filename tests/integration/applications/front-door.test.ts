@@ -15,7 +15,7 @@ const [FIRST, SECOND] = WEB_HOSTS;
 const HOME = '/home/deploy';
 const WEB = 'web-web-1';
 const DOMAIN = 'shop.example';
-/** Longer than Caddy's `refresh` and `grace_period` together, so that it finds the name empty twice. */
+/** Longer than Caddy's `refresh`, so that it finds the name empty twice. */
 const EMPTY_NAME_MS = 4000;
 
 /** Caddy issues its own certificate, and contacts nobody. It has no update check. */
@@ -26,16 +26,18 @@ const ROOT_CERTIFICATE = '/var/lib/docker/volumes/caddy_data/_data/caddy/pki/aut
  * Answers with its version and the request's body, slowly enough that requests are always running, and finishes them on SIGTERM. It answers
  * 503 in its first second, and the version `broken` always does, so a proxy that keeps an address cannot hide that by trying another.
  * Like Django in production, it accepts only requests for its domain that arrived over HTTPS. After SIGUSR2, only its health check fails.
+ * It resets the connection of its first request for `/reset`.
  */
 const server = (
   version: string,
 ): string => `const isReady = () => ${version !== 'broken'} && process.uptime() > 1;
-let failsCheck = false;
+let failsCheck = false, hasReset = false;
 process.on('SIGUSR2', () => (failsCheck = true));
 const server = require('http').createServer(async (request, response) => {
   const { host, 'x-forwarded-proto': scheme } = request.headers;
   if (host !== '${DOMAIN}' || scheme !== 'https') return response.writeHead(400).end();
   if (request.url === '/health' && failsCheck) return response.writeHead(500).end();
+  if (request.url === '/reset' && !hasReset) return (hasReset = true), request.socket.resetAndDestroy();
   const body = await require('stream/consumers').text(request).catch(() => 'aborted');
   setTimeout(() => response.writeHead(isReady() ? 200 : 503).end(('${version} ' + body).trim()), 100);
 }).listen(8000);
@@ -97,7 +99,10 @@ it('serves the site over HTTPS, and keeps the service’s own port private', asy
   expect(code, output).toBe(0);
 
   await upload(FIRST, 'caddy/compose.yaml');
-  await upload(FIRST, 'caddy/conf/Caddyfile', OFFLINE + example('caddy/conf/Caddyfile'));
+  const caddyfile = example('caddy/conf/Caddyfile')
+    .replace('192.0.2.11', addressOf(FIRST))
+    .replace('192.0.2.12', addressOf(SECOND));
+  await upload(FIRST, 'caddy/conf/Caddyfile', OFFLINE + caddyfile);
   await shell(FIRST, `cd ${HOME}/caddy; docker compose up -d`);
   await until('the site', 60_000, async () => {
     site = {
@@ -111,6 +116,9 @@ it('serves the site over HTTPS, and keeps the service’s own port private', asy
   await expect(
     fetch(`http://${addressOf(FIRST)}:8000`, { signal: AbortSignal.timeout(1000) }),
   ).rejects.toThrow();
+  await until('the proxy to pass a check', 60_000, async () =>
+    (await shell(FIRST, 'curl -fsS "127.0.0.1:8500/v1/health/service/proxy?passing"')).includes('TCP check'),
+  );
 });
 
 it('replaces nothing if one host cannot pull', async () => {
@@ -159,13 +167,18 @@ more.it('loses no request when a copy of redeploy runs in CI, with DOCKER_HOST',
   expectAnsweredBy(visits, ['v4']);
 });
 
-it('loses no request while the checks of all instances fail', async () => {
+it('loses no request while the checks of all instances fail, although Caddy must retry one', async () => {
   const { visits } = await underVisits(site, async () => {
     await onWebHosts(`docker kill -s USR2 ${WEB}`);
     await until('no instance to pass', 60_000, async () => {
       const passing = await shell(FIRST, 'curl -fsS "127.0.0.1:8500/v1/health/service/web?passing"');
       return JSON.parse(passing).length === 0;
     });
+    await pause(EMPTY_NAME_MS);
+    // Since 2.11.3, Caddy forgets the name's last answer before a retry.
+    expect(
+      await shell(FIRST, `curl -ksS --resolve ${DOMAIN}:443:${addressOf(FIRST)} https://${DOMAIN}/reset`),
+    ).toBe('v4');
     await pause(EMPTY_NAME_MS);
   });
   expect(new Set(visits.map(({ answer }) => answer))).toEqual(new Set(['v4', 'v4 order']));

@@ -27,7 +27,7 @@ async function release(tools: Shell, { ship, hasSetsid = true }: Typed, context:
   const expect: ExpectStatic = context.expect;
   const host = hostWith(tools, TURN, '');
   host.write('/release', ship);
-  host.write('/path', '#!/bin/sh\necho "${PATH#*:}"');
+  host.write('/path', '#!/bin/sh\ndirname "$(command -v bash)"');
   const folder = (await host.run('/path')).stdout.trim();
   host.stub({ sleep: null });
   for (const tool of readdirSync(folder))

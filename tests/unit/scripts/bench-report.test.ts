@@ -37,8 +37,10 @@ describe('the part proxies', () => {
 
   it('finds the recipes in the guide, and keeps the proxies from calling out', () => {
     const { caddy, fixed, traefik, haproxy } = recipes('192.0.2.1', ['192.0.2.12', '192.0.2.13']);
-    expect(caddy.config).toMatch(/local_certs.*dynamic srv/s);
-    expect(fixed.config).toMatch(/local_certs.*\{\s+to 192\.0\.2\.12:8080 192\.0\.2\.13:8080\s+lb_policy/s);
+    expect(caddy.config).toMatch(/local_certs.*192\.0\.2\.12:8080 192\.0\.2\.13:8080 \{\s+dynamic srv/s);
+    // Caddy uses the listed addresses only if the lookup fails, which this option would prevent.
+    expect(caddy.config).not.toContain('grace_period');
+    expect(fixed.config).toMatch(/local_certs.*192\.0\.2\.12:8080 192\.0\.2\.13:8080 \{\s+lb_policy/s);
     expect(traefik.args).toMatch(/checkNewVersion=false.*sendAnonymousUsage=false.*consulcatalog/);
     expect(haproxy.config).toMatch(/nameserver bridge 192\.0\.2\.1:53.*server-template/s);
   });
@@ -93,6 +95,26 @@ describe('the part proxies', () => {
       bothHosts: both,
     });
     expect(verdicts.filter(({ met }) => !met).map(({ what }) => what)).toEqual(missed);
+  });
+
+  it('holds every caller to fixed upstreams in slow moments, and gives the worst beside the best', () => {
+    const bothHosts = [
+      figures('Caddy', { databaseOutage: 2 }),
+      figures('Fixed', { databaseOutage: 99 }),
+      figures('Traefik', { slowMoment: 1, databaseOutage: 70 }),
+    ];
+    const titles = { caddy: 'Caddy', fixed: 'Fixed' };
+    const { verdicts, body } = reportOf({
+      consulVersion: '1.16.3',
+      rounds: 1,
+      titles,
+      oneHost: [],
+      bothHosts,
+    });
+    expect(verdicts.filter(({ met }) => !met).map(({ what }) => what)).toEqual([
+      'Traefik: failed in slow moments, against fixed upstreams',
+    ]);
+    expect(body).toContain('| **Best / worst caller by name** | 0 / 1 | 2 / 70 |');
   });
 });
 
