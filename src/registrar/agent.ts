@@ -41,7 +41,7 @@ export interface CatalogNode {
 
 /** An instance in the catalog, with its own checks and those of its node. */
 export interface HealthEntry {
-  readonly Node: { readonly Node: string };
+  readonly Node: { readonly Node: string; readonly Address?: string };
   readonly Service: AgentService & { readonly CreateIndex: number; readonly ModifyIndex: number };
   readonly Checks: readonly AgentCheck[];
 }
