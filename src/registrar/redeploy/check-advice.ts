@@ -1,4 +1,4 @@
-/** Says how to change an HTTP check that the application refuses or redirects. Pure. */
+/** Says how to change a check that the application refuses or redirects. Pure. */
 import type { ServiceDefinition } from '../../shared/capabilities/registrar/labels/types.js';
 import { type CheckRemedy, checkRemedy } from '../../shared/values/check-remedy.js';
 import type { HttpCheck } from './check-request.js';
@@ -10,6 +10,8 @@ export const ADVICE: Readonly<Record<CheckRemedy, string>> = {
     'Check a path that answers 200 without a redirect. If the application redirects to HTTPS, make it trust the header X-Forwarded-Proto.',
 };
 
+const TCP_ADVICE = 'If nothing is meant to listen on that port, set the label SERVICE_CHECK_TCP=false.';
+
 export const httpCheckOf = ({ Checks }: ServiceDefinition): HttpCheck | undefined =>
   Checks.find((check): check is HttpCheck => check.HTTP !== undefined);
 
@@ -19,7 +21,8 @@ export const hasHost = ({ Header }: HttpCheck): boolean => Header !== undefined;
 /** Returns the advice for the output of a service's failing check, if that calls for any. */
 export function adviceFor(service: ServiceDefinition, output: string): string | undefined {
   const check = httpCheckOf(service);
-  if (check === undefined) return undefined;
+  if (check === undefined)
+    return service.Checks.some(({ TCP }) => TCP !== undefined) ? TCP_ADVICE : undefined;
   const remedy = checkRemedy(output, { isHttps: check.HTTP.startsWith('https:'), hasHost: hasHost(check) });
   return remedy === undefined ? undefined : ADVICE[remedy];
 }

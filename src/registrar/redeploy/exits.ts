@@ -1,11 +1,17 @@
-/** Follows the containers that a redeploy's command starts, to give the exit code of one that Docker has already removed too. */
+/** Follows the containers that a redeploy's command creates or starts, to describe one that Docker has already removed too. */
 import type { ContainerExit } from '../../shared/capabilities/registrar/labels/exits.js';
 import type { InspectedContainer } from '../../shared/capabilities/registrar/labels/types.js';
 import { type ContainerEvent, type Engine, timeOf } from '../engine.js';
 import type { Ended } from './release.js';
 
+export interface Started {
+  container: InspectedContainer;
+  exit?: ContainerExit | undefined;
+  isRemoved?: boolean;
+}
+
 export class StartedContainers {
-  readonly #started = new Map<string, { container: InspectedContainer; exit?: ContainerExit | undefined }>();
+  readonly #started = new Map<string, Started>();
   readonly #exitedByItself = new Set<string>();
   /** The engine repeats earlier events when the registrar connects again. */
   readonly #since = Date.now();
@@ -21,10 +27,12 @@ export class StartedContainers {
     return this.#exitedByItself.has(id);
   }
 
+  get all(): Readonly<Started>[] {
+    return [...this.#started.values()];
+  }
+
   get ended(): Ended[] {
-    return [...this.#started.values()].flatMap(({ container, exit }) =>
-      exit === undefined ? [] : { container, exit },
-    );
+    return this.all.flatMap(({ container, exit }) => (exit === undefined ? [] : { container, exit }));
   }
 
   readonly onEvent = (event: ContainerEvent, exit: ContainerExit | undefined): void => {
@@ -34,18 +42,22 @@ export class StartedContainers {
     const isOwnExit = event.Action === 'die' && exit?.requested === false;
     if (isOwnExit) this.#exitedByItself.add(ID);
     if (event.Action === 'die' && known !== undefined) known.exit = exit;
-    if (event.Action !== 'start' || known !== undefined) return;
+    if (event.Action === 'destroy' && known !== undefined) known.isRemoved = true;
+    // Compose creates a container under a temporary name.
+    const isRenamed = event.Action === 'rename' && known !== undefined;
+    if (!isRenamed && !['create', 'start'].includes(event.Action)) return;
     // An event has the container's labels, but neither its variables nor its ports.
-    const container: InspectedContainer = {
-      Id: ID,
-      Name: `/${Attributes.name ?? ID}`,
-      Config: { Labels: Attributes },
+    const entry = known ?? {
+      container: {
+        Id: ID,
+        Name: `/${Attributes.name ?? ID}`,
+        Config: { Image: Attributes.image ?? '', Labels: Attributes },
+      },
     };
-    const entry = { container };
     this.#started.set(ID, entry);
     this.engine.inspect(ID).then(
       (inspected) => {
-        entry.container = inspected ?? container;
+        entry.container = inspected ?? entry.container;
       },
       () => undefined,
     );

@@ -27,7 +27,7 @@ function isChosenPort({ HostConfig }: InspectedContainer, port: number): boolean
   return publishes && !bindings.some((binding) => binding?.HostPort === String(port));
 }
 
-function imageOf({ Image: fullId = '', Config }: InspectedContainer): string {
+export function imageOf({ Image: fullId = '', Config }: InspectedContainer): string {
   const id = fullId.replace('sha256:', '').slice(0, 12);
   const name = Config?.Image ?? id;
   return name.includes(id) ? name : `${name} (${id})`;

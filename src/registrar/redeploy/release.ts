@@ -3,9 +3,17 @@ import { asRunning } from '../../shared/capabilities/registrar/labels/as-running
 import type { ContainerExit } from '../../shared/capabilities/registrar/labels/exits.js';
 import { mapContainers } from '../../shared/capabilities/registrar/labels/mapping.js';
 import { namesOf } from '../../shared/capabilities/registrar/labels/names.js';
-import { healthCheckId, labelCheckId } from '../../shared/capabilities/registrar/labels/ownership.js';
+import {
+  healthCheckId,
+  labelCheckId,
+  unconfirmedCheckId,
+} from '../../shared/capabilities/registrar/labels/ownership.js';
 import { containerName } from '../../shared/capabilities/registrar/labels/ports.js';
-import type { InspectedContainer, MappingOptions } from '../../shared/capabilities/registrar/labels/types.js';
+import type {
+  InspectedContainer,
+  MappingOptions,
+  Reason,
+} from '../../shared/capabilities/registrar/labels/types.js';
 import type { AgentCheck } from '../agent.js';
 import type { ContainerView } from '../containers.js';
 import { adviceFor } from './check-advice.js';
@@ -24,6 +32,8 @@ export interface Ended {
 export interface Pending {
   readonly text: string;
   readonly isFinal?: boolean;
+  /** It is worth telling at once, although the release may still pass. */
+  readonly isUrgent?: boolean;
 }
 
 type Local = Pick<Survey, 'name' | 'instances' | 'agent' | 'here'>;
@@ -41,11 +51,14 @@ function whyNotPassing({ agent, here }: Local, instance: Instance): string | und
   const has = (id: string): boolean => checks?.some(({ CheckID }) => CheckID === id) === true;
   if (checks === undefined || !service.Checks.every(({ CheckID }) => has(CheckID)))
     return `${subject} is not registered. "raftyard containers FILE" says why.`;
-  const failing = checks.find((check) => !isPassing(check));
+  const allFailing = checks.filter((check) => !isPassing(check));
+  const failing = allFailing.find(({ CheckID }) => CheckID !== unconfirmedCheckId(service.ID));
   if (failing?.CheckID === healthCheckId(service.ID))
     return `${subject} has not passed its HEALTHCHECK. See: docker inspect -f '{{json .State.Health}}' ${container.name}`;
   if (failing !== undefined)
     return `${subject} does not pass its check: ${outputOf(failing) || 'it has no result yet.'}`;
+  if (allFailing.length > 0)
+    return `${subject} passes its check only by a redirect, or has not been asked yet.`;
   // The node's own checks, such as its maintenance, say nothing about the release.
   const isListed = here.some(
     ({ Service, Checks }) =>
@@ -54,14 +67,18 @@ function whyNotPassing({ agent, here }: Local, instance: Instance): string | und
   return isListed ? undefined : `${subject} passes, but the catalog does not show that yet.`;
 }
 
-/** Returns whether a container that no longer runs was meant to provide a service. */
-function wasOf(name: string, container: InspectedContainer, options: MappingOptions): boolean {
+/** Returns whether a container, which need not run, was meant to provide a service. */
+export function wasOf(name: string, container: InspectedContainer, options: MappingOptions): boolean {
   const [mapping] = mapContainers([asRunning(container)], options);
   if (mapping === undefined) return false;
   if (mapping.services.length > 0) return mapping.services.some(({ Name }) => isSameName(Name, name));
   const isLeftOut = mapping.reasons.some(({ code }) => ['not-labelled', 'ignored', 'one-off'].includes(code));
   return !isLeftOut && namesOf(container).includes(name.toLowerCase());
 }
+
+/** Returns the instances that have a failing check at the agent. */
+export const failingIn = ({ agent, instances }: Local): Instance[] =>
+  instances.filter((instance) => checksAt(agent, instance)?.every(isPassing) === false);
 
 function adviceIn({ agent, instances }: Local): string[] {
   return instances.flatMap((instance) =>
@@ -77,6 +94,8 @@ export interface Release {
   readonly expected: readonly string[];
   /** Only containers that the command started. */
   readonly ended: readonly Ended[];
+  /** Returns whether the command created or started a container. */
+  readonly isNew: (id: string) => boolean;
   readonly view: ContainerView;
   readonly options: MappingOptions;
 }
@@ -89,14 +108,54 @@ function exitsOf({ surveys, ended, view, options }: Release): Pending[] {
     const hasRecovered = own.length > 0 && own.every((one) => whyNotPassing(survey, one) === undefined);
     const isCrash = !exit.requested && exit.code !== 0;
     if (hasRecovered || (!isCrash && survey.instances.length > 0)) return [];
-    const name = containerName(container);
     const mayReturn =
       view.unsettled.has(container.Id) ||
       [...view.running, ...view.stopping].some(({ Id }) => Id === container.Id);
+    // A job from the same image ends without an error too, and the container that follows it may not be inspected yet.
+    const hasQuit = !exit.requested && view.unsettled.size === 0;
     return {
-      text: `The container ${name} exited with code ${exit.code}. See: docker logs ${name}`,
-      isFinal: isCrash && !mayReturn,
+      text: `The container ${containerName(container)} exited with code ${exit.code}.`,
+      isFinal: (isCrash || hasQuit) && !mayReturn,
+      isUrgent: isCrash,
     };
+  });
+}
+
+/** Returns what is wrong with a label, if that is the reason. A container's labels never change. */
+function labelFaultIn(reason: Reason): string | undefined {
+  switch (reason.code) {
+    case 'invalid-value':
+      return `${reason.key} has an invalid value`;
+    case 'reserved':
+    case 'script-check':
+    case 'check-protocol':
+    case 'credentials-required':
+      return `${reason.key} is refused`;
+    case 'name-not-allowed':
+      return `registerContainers.services does not list ${reason.name}`;
+    default:
+      return undefined;
+  }
+}
+
+const hasInvalidName = (reason: Reason): boolean =>
+  reason.code === 'invalid-value' && reason.expected === 'name';
+
+/** Returns the new containers that were meant to provide a service, and whose labels prevent that. */
+function labelFaultsOf({ surveys, view, options, isNew }: Release): Pending[] {
+  const providing = surveys.flatMap(({ instances }) => instances.map(({ container }) => container.id));
+  const suspects = view.running.filter(({ Id }) => isNew(Id) && !providing.includes(Id));
+  if (suspects.length === 0) return [];
+  return mapContainers(view.running, options).flatMap((mapping) => {
+    const container = suspects.find(({ Id }) => Id === mapping.id);
+    const [fault] = mapping.reasons.flatMap((reason) => labelFaultIn(reason) ?? []);
+    if (container === undefined || fault === undefined) return [];
+    const isMeantFor = ({ name, instances }: Local): boolean =>
+      namesOf(container).includes(name.toLowerCase()) ||
+      (instances.length === 0 && mapping.reasons.some(hasInvalidName));
+    if (!surveys.some(isMeantFor)) return [];
+    const text = `The container ${mapping.name} cannot be registered: ${fault}. "raftyard containers FILE" says more.`;
+    return { text, isFinal: true };
   });
 }
 
@@ -115,15 +174,15 @@ function absenceOf(name: string, { view, options }: Release): string {
 /** Returns what keeps a release from passing; empty if nothing does. */
 export function pendingIn(release: Release): Pending[] {
   const { surveys, expected } = release;
-  const exits = exitsOf(release);
+  const faults = [...exitsOf(release), ...labelFaultsOf(release)];
   const hasNone = surveys.every(({ instances }) => instances.length === 0);
   const absent = surveys.filter(
     ({ name, instances }) => instances.length === 0 && (hasNone || expected.includes(name)),
   );
   const texts = [
-    ...(exits.length > 0 ? [] : absent.map(({ name }) => absenceOf(name, release))),
+    ...(faults.length > 0 ? [] : absent.map(({ name }) => absenceOf(name, release))),
     ...surveys.flatMap((survey) => survey.instances.flatMap((one) => whyNotPassing(survey, one) ?? [])),
     ...new Set(surveys.flatMap(adviceIn)),
   ];
-  return [...exits, ...texts.map((text) => ({ text }))];
+  return [...faults, ...texts.map((text) => ({ text }))];
 }

@@ -1,9 +1,13 @@
 /** Lets the command run, verifies what it has left, and tells the user what has changed. */
+
+import { endsNowhere, resolveCheck } from '../follow-redirects.js';
+import { ADVICE, httpCheckOf } from './check-advice.js';
 import { StartedContainers } from './exits.js';
 import type { Run } from './host.js';
 import type { Instance } from './instances.js';
+import { logLines } from './logs.js';
 import { Failure, type Reading } from './reader.js';
-import { redirectWarnings } from './redirects.js';
+import { failingIn } from './release.js';
 import { Stops } from './stops.js';
 import { imageLines, mistakenName, type Outcome, warningsAbout } from './summary.js';
 import { isHidden, namesIn } from './survey.js';
@@ -45,8 +49,16 @@ function tellChanges({ caller }: Run, outcome: Outcome, stops: Stops): void {
   for (const warning of [...warningsAbout(outcome), ...stops.warnings]) caller.warn(warning);
 }
 
-async function tellRedirects({ host, caller }: Run, { surveys }: Reading | Outcome): Promise<void> {
-  for (const warning of await redirectWarnings(host, surveys)) caller.warn(warning);
+/** Returns a failure with the advice for a checked path that ends nowhere, which the agent's output need not show. */
+async function withPathAdvice({ host }: Run, { lines }: Failure, { surveys }: Reading): Promise<Failure> {
+  const checks = surveys.flatMap(failingIn).flatMap(({ service }) => httpCheckOf(service) ?? []);
+  const resolutions = await Promise.all(checks.map((check) => resolveCheck(check, host.requestCheck)));
+  if (!resolutions.some(endsNowhere)) return new Failure(...lines);
+  const otherAdvice = Object.values(ADVICE);
+  return new Failure(
+    ...lines.filter((line) => !otherAdvice.includes(line)),
+    `The checked path redirects, and ends at no page of this container. ${ADVICE['change-path']}`,
+  );
 }
 
 function tellPassed({ host, caller }: Run, { surveys }: Outcome): void {
@@ -73,13 +85,15 @@ export async function replace(run: Run, before: Reading, withdrawal: Withdrawal)
     if (mistake !== undefined) throw new Failure(mistake);
     tellPassed(run, outcome);
     tellChanges(run, outcome, stops);
-    await tellRedirects(run, outcome);
   } catch (error) {
     // After a failure, the old image is what the user goes back to.
     const after = error instanceof Failure ? await reader.read().catch(() => undefined) : undefined;
     if (after !== undefined) tellChanges(run, outcomeOf(run, before, after, started), stops);
-    if (after !== undefined && error instanceof Timeout) await tellRedirects(run, after);
-    throw error;
+    if (!(error instanceof Failure)) throw error;
+    const isTimeout = after !== undefined && error instanceof Timeout;
+    const { lines } = isTimeout ? await withPathAdvice(run, error, after) : error;
+    const failing = isTimeout ? after.surveys.flatMap(failingIn) : [];
+    throw new Failure(...lines, ...logLines(started, run.request.services, host.settings(), failing));
   } finally {
     host.listeners.delete(started.onEvent);
     host.listeners.delete(stops.onEvent);

@@ -27,7 +27,7 @@ const imagesOf = (instances: readonly Instance[]): string =>
 function imageLine(name: string, before: readonly Instance[], after: readonly Instance[]): string {
   const removed = inOtherContainers(before, after);
   const added = inOtherContainers(after, before);
-  if (after.length === 0) return `${name} no longer runs here. Its old image was ${imagesOf(before)}.`;
+  if (after.length === 0) return `${name} has no instance here now. Its old image was ${imagesOf(before)}.`;
   if (before.length === 0) return `${name} was not running here. Its new image is ${imagesOf(after)}.`;
   if (added.length === 0) {
     const wasRestarted = after.some(({ key }) => !before.some((old) => old.key === key));

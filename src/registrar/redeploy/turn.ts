@@ -2,6 +2,7 @@
 import type { Run } from './host.js';
 import { isSameName, isUndecided } from './instances.js';
 import { lastInstanceAdvice, type OtherNodes } from './last-instance.js';
+import { Peers } from './peers.js';
 import { BEAT_MS, claimsIn, type Place, Queue } from './queue.js';
 import { Failure, type Reading } from './reader.js';
 import { seconds } from './request.js';
@@ -24,6 +25,8 @@ export interface Turn {
   readonly protect: readonly Survey[];
   /** The services that stay in DNS, because this host has their last healthy instances. */
   readonly last: readonly Survey[];
+  /** The other hosts' instances, on which the protected services rely. */
+  readonly peers: Peers;
 }
 
 const ownClaims = ({ hold }: Run, { surveys }: Reading) =>
@@ -70,6 +73,7 @@ function forAtLeast(ms: number): (condition: boolean) => boolean {
 /** One run's wait in the queue of the hosts. */
 class Wait {
   readonly #queue: Queue;
+  readonly #peers: Peers;
   readonly #staysUndecided = forAtLeast(UNDECIDED_MS);
   readonly #staysUnrepaired = forAtLeast(REPAIR_MS);
   readonly #staysAlone = forAtLeast(RETURN_MS);
@@ -83,12 +87,14 @@ class Wait {
     private readonly otherNodes: OtherNodes,
   ) {
     this.#queue = new Queue(ticket);
+    this.#peers = new Peers(run);
     this.#ticket = ticket;
   }
 
   /** Returns undefined while the run must wait. @throws Failure */
   decide(reading: Reading): Turn | undefined {
     const { surveys } = reading;
+    const peers = this.#peers;
     const [obstacle] = surveys.flatMap((survey) => obstacleOf(survey) ?? []);
     if (obstacle !== undefined) throw new Failure(obstacle);
 
@@ -96,7 +102,7 @@ class Wait {
     const mayEnterDns = this.#mayEnterDns(reading);
     const hasFormerClients = this.#hasFormerClients(serving);
     const hasNothingToProtect = serving.length === 0 && !mayEnterDns && !hasFormerClients;
-    if (hasNothingToProtect) return { reading, protect: [], last: [] };
+    if (hasNothingToProtect) return { reading, protect: [], last: [], peers };
 
     const place = this.#placeIn(reading);
     const hasReleaseToKeep = serving.length > 0;
@@ -113,7 +119,8 @@ class Wait {
     const isWorthTelling = this.#staysAlone(isUnattended);
     const isFirst = place.ahead.length === 0;
     if (!isFirst || mayEnterDns || hasFormerClients) return undefined;
-    if (!needsRepair) return { reading, protect: serving.filter((survey) => !last.includes(survey)), last };
+    const protect = serving.filter((survey) => !last.includes(survey));
+    if (!needsRepair) return peers.areReliable(protect) ? { reading, protect, last, peers } : undefined;
 
     const advice = lastInstanceAdvice(last, this.run.host.sightings, this.otherNodes);
     if (isRepairOverdue) throw new Failure(...advice, 'Or pass --last to accept an interruption.');

@@ -2,8 +2,10 @@
 import type { StartedContainers } from './exits.js';
 import type { Run } from './host.js';
 import { type Instance, subjectOf } from './instances.js';
+import { Listeners } from './listeners.js';
+import { logLines } from './logs.js';
 import { Failure, type Reading } from './reader.js';
-import { pendingIn } from './release.js';
+import { type Pending, pendingIn } from './release.js';
 import { seconds } from './request.js';
 
 /** The instances have not passed in time. */
@@ -39,6 +41,20 @@ class Probation {
   }
 }
 
+/** A container that Docker restarts may still pass, such as when its database is back. The user need not wait to read its log. */
+function tellCrashes(
+  { host, request, blockage }: Run,
+  pending: readonly Pending[],
+  started: StartedContainers,
+): void {
+  for (const { text } of pending.filter(({ isUrgent }) => isUrgent))
+    blockage.sayOnce(
+      text,
+      `${text} Waiting for it to start again.`,
+      ...logLines(started, request.services, host.settings()),
+    );
+}
+
 /**
  * Returns the reading in which the instances pass.
  * @param before the reading at the start of the turn
@@ -49,10 +65,16 @@ export async function verify(run: Run, before: Reading, started: StartedContaine
   const expected = before.surveys.flatMap(({ name, instances }) => (instances.length > 0 ? name : []));
   const deadline = performance.now() + request.timeoutMs;
   const probation = new Probation(run);
+  const listeners = new Listeners();
+  const isNew = (id: string): boolean => started.has(id);
   caller.say(`Waiting up to ${seconds(request.timeoutMs)} for ${request.services.join(', ')} to pass.`);
   return await reader.until(caller.signal, request.timeoutMs, (current) => {
     const { surveys, view } = current;
-    const pending = pendingIn({ surveys, expected, ended: started.ended, view, options: host.settings() });
+    const release = { surveys, expected, ended: started.ended, isNew, view, options: host.settings() };
+    const pending = pendingIn(release);
+    const instances = surveys.flatMap((survey) => survey.instances);
+    if (pending.length === 0)
+      pending.push(...listeners.unconfirmed(instances, view.running).map((text) => ({ text })));
     const unchecked = uncheckedIn(current);
     const unproven = probation.unproven(unchecked);
     const hasPassed = pending.length === 0 && unproven.length === 0 && !isChanging(current, started);
@@ -61,6 +83,7 @@ export async function verify(run: Run, before: Reading, started: StartedContaine
     const reasons = pending.map(({ text }) => text);
     const cannotPass = pending.some(({ isFinal }) => isFinal);
     if (cannotPass) throw new Failure(...reasons);
+    tellCrashes(run, pending, started);
 
     const probationMs = unchecked.length > 0 ? request.waitMs : 0;
     const hasTimeLeft = performance.now() < deadline + probationMs;

@@ -31,6 +31,7 @@ export function warnOfGaps({ caller, hold }: Run, { reading, protect, last }: Tu
 export class Withdrawal {
   /** The protected services that are back in DNS, because their other instances have failed. */
   #returned: readonly Survey[] = [];
+  #hasAskedAgain = false;
 
   constructor(
     private readonly run: Run,
@@ -58,7 +59,7 @@ export class Withdrawal {
           `The other instances of ${namesIn(lost)} have failed, so this host's are put back.`,
         );
       this.#putBack(lost);
-      if (endsAt !== undefined) return now >= endsAt || undefined;
+      if (endsAt !== undefined) return (now >= endsAt && this.#othersStillAnswer(current)) || undefined;
       if (!this.#isListedIn(current)) {
         endsAt = now + request.waitMs;
         caller.say(
@@ -78,6 +79,22 @@ export class Withdrawal {
     await this.run.reader
       .until(signal, Number.POSITIVE_INFINITY, (current) => this.#putBack(this.#lostIn(current)))
       .catch(() => undefined);
+  }
+
+  /** Returns false while an answer may still come. @throws Failure if another instance has hung under this host's requests */
+  #othersStillAnswer({ surveys }: Reading): boolean {
+    const { peers, protect } = this.turn;
+    if (this.run.request.last) return true;
+    if (!this.#hasAskedAgain) peers.askAgain();
+    this.#hasAskedAgain = true;
+    const relying = surveys.filter(({ name }) => protect.some((survey) => survey.name === name));
+    const standings = relying.map((survey) => peers.standingOf(survey));
+    const silent = relying.filter((_, index) => standings[index] === 'silent');
+    if (silent.length > 0)
+      throw new Failure(
+        `The other instances of ${namesIn(silent)} no longer answer, so this host's are put back.`,
+      );
+    return !standings.includes('asking');
   }
 
   #lostIn({ surveys }: Reading): Survey[] {

@@ -370,12 +370,6 @@ describe('an HTTP check', () => {
   const SET_HOST = 'Set the label SERVICE_CHECK_HTTP_HOST';
   const CHANGE_PATH = 'Check a path that answers 200';
 
-  function answerWith(status: number, location?: string) {
-    const respond = vi.fn(async () => ({ status, location }));
-    first.respond = respond;
-    return respond;
-  }
-
   async function ship(image: string, labels = {}): Promise<Call> {
     const call = first.redeploy('--wait=0 --timeout=5 web', () => first.ship('web', image, { labels }));
     await pass(10);
@@ -383,48 +377,18 @@ describe('an HTTP check', () => {
   }
 
   it.each([
-    [301, 'https://shop.example/', 'shop.example:443'],
-    [302, 'http://user:secret@login.example:81/secret?token=secret#secret', 'login.example:81'],
-    [307, 'http://10.0.0.1/', '10.0.0.1:80'],
-    [308, '//10.0.0.2:8080/', '10.0.0.2:8080'],
-  ])('that gets %i to %s passes with a warning', async (status, location, target) => {
-    const respond = answerWith(status, location);
-    const { code, text } = await ship('web:2');
-    expect([code, respond.mock.calls.length]).toEqual([0, 1]);
-    expect(text).toContain(`is redirected to ${target}, so it did not test this container. ${SET_HOST}`);
+    ['in a circle', 302, [CHANGE_PATH]],
+    ['to another site’s login', 404, [CHANGE_PATH]],
+    ['to a page that refuses its host', 400, [CHANGE_PATH]],
+    ['to a broken page', 500, [SET_HOST]],
+  ])('that fails behind a redirect %s gets one advice', async (_where, status, advice) => {
+    first.output = 'HTTP GET http://10.0.0.1:8080/login: 400 Bad Request Output: ';
+    const location = 'https://login.example/login?token=secret';
+    first.respond = async ({ HTTP }) => ({ status: HTTP.includes('/login') ? status : 302, location });
+    second.ship('web', 'web:1', { labels: { SERVICE_CHECK_HTTP: '', SERVICE_CHECK_TCP: 'true' } });
+    const { code, text } = await ship('broken');
+    expect([code, [SET_HOST, CHANGE_PATH].filter((one) => text.includes(one))]).toEqual([1, advice]);
     expect(text).not.toContain('secret');
-  });
-
-  it.each([
-    [302, '/login'],
-    [302, 'http://10.0.0.1:8080/login'],
-    [302, 'http://['],
-    [302, 'mailto:shop@shop.example'],
-    [302, undefined],
-    [201, 'http://shop.example/'],
-  ])('that gets %i with the location %s passes without one', async (status, location) => {
-    answerWith(status, location);
-    expect(await ship('web:2')).toMatchObject({ code: 0, text: expect.not.stringContaining('warn') });
-  });
-
-  it('that times out behind a redirect gets the warning too', async () => {
-    answerWith(301, 'http://shop.example/');
-    expect(await ship('broken')).toMatchObject({ code: 1, text: expect.stringContaining('shop.example:80') });
-  });
-
-  it('with a host gets the warning only if an old agent has followed the redirect', async () => {
-    answerWith(302, 'https://login.example/');
-    expect((await ship('web:2', WITH_HOST)).text).toContain(`did not test this container. ${CHANGE_PATH}`);
-    expect((await ship('broken', WITH_HOST)).text).not.toContain('did not test');
-  });
-
-  it('whose request fails passes, with a warning that its redirects are unknown', async () => {
-    first.respond = () => Promise.reject(new Error('no response within 5 s'));
-    expect(await ship('web:2')).toMatchObject({
-      code: 0,
-      text: expect.stringContaining('is unknown: no resp'),
-    });
-    expect((await ship('broken')).text).not.toContain('is unknown');
   });
 
   it.each([
@@ -437,5 +401,146 @@ describe('an HTTP check', () => {
     first.output = output;
     const { code, text } = await ship('broken', labels);
     expect([code, [SET_HOST, CHANGE_PATH].filter((one) => text.includes(one))]).toEqual([1, advice]);
+  });
+});
+
+describe('a failed release', () => {
+  const LOG = `The container web has the image web:2 (${'a'.repeat(12)}). See its log: docker logs --tail 50 web`;
+
+  async function after(seconds: number, command: () => unknown): Promise<Call> {
+    const call = first.redeploy('--wait=0 web', command);
+    await pass(seconds);
+    return call;
+  }
+
+  const crashing = (code: number, restarts?: boolean) => async () => {
+    first.ship('web', 'web:2');
+    await sleep(0.1);
+    first.crash('web', code, restarts);
+  };
+
+  it.each([0, 3])('ends at once if its container has exited for good with code %i', async (exit) => {
+    const { code, text } = await after(4, crashing(exit));
+    expect([code, text]).toEqual([1, expect.stringContaining(`web exited with code ${exit}.\nwarn ${LOG}`)]);
+  });
+
+  it('tells the first crash of a container that Docker restarts, which may still pass', async () => {
+    const call = await after(4, crashing(3, true));
+    expect(call.text.split(`code 3. Waiting for it to start again.\nsay ${LOG}`)).toHaveLength(2);
+    first.change('web', { State: { Running: true } });
+    await pass(2);
+    expect(call.code).toBe(0);
+  });
+
+  it.each([
+    ['SERVICE_CHECK_HTTP_HOST', 'shop example', 'has an invalid value'],
+    ['SERVICE_NAME', 'my web', 'has an invalid value'],
+    ['SERVICE_CHECK_SCRIPT', 'true', 'is refused'],
+  ])('ends at once, and names the label %s', async (key, value, fault) => {
+    const { code, text } = await after(4, () => first.ship('web', 'web:2', { labels: { [key]: value } }));
+    expect([code, text]).toEqual([1, expect.stringContaining(`cannot be registered: ${key} ${fault}`)]);
+    expect(text).toContain(LOG);
+  });
+
+  it('names the image and the log after its timeout', async () => {
+    const { code, text } = await after(125, () => first.ship('web', 'broken'));
+    expect([code, text.match(/has the image broken .* docker logs/g)?.length]).toEqual([1, 1]);
+  });
+});
+
+describe('another host’s instance that counts as passing', () => {
+  /** Lets requests to the second host time out while a condition holds. Returns all requested URLs. */
+  function hangWhile(isHung: () => boolean): string[] {
+    const urls: string[] = [];
+    first.respond = async ({ HTTP }) => {
+      urls.push(HTTP);
+      if (!HTTP.includes('//10.0.0.2:') || !isHung()) return { status: 200, location: undefined };
+      await sleep(5);
+      throw new Error('no response');
+    };
+    return urls;
+  }
+
+  it('is asked before the withdrawal and before the command, with this host’s own path', async () => {
+    second.ship('web', 'web:1', { labels: { SERVICE_CHECK_HTTP: '/theirs' }, ports: { '80/tcp': 9090 } });
+    const urls = hangWhile(() => false);
+    const call = release(first, 'web:2');
+    await pass(6);
+    expect([call.code, urls]).toEqual([0, ['http://10.0.0.2:9090/', 'http://10.0.0.2:9090/']]);
+  });
+
+  it('keeps this host in DNS while it hangs, until the catalog agrees', async () => {
+    hangWhile(() => true);
+    const call = release(first, 'web:2');
+    await pass(30);
+    expect(catalog.answering('web')).toContain('n1');
+    second.ship('web', 'broken');
+    await pass(35);
+    expect(call).toMatchObject({
+      code: 1,
+      hasRun: false,
+      text: expect.stringContaining('web is down on n2'),
+    });
+    expect(call.text).not.toContain('has left DNS');
+  });
+
+  it('stops the run if it hangs during the withdrawal', async () => {
+    hangWhile(() => !catalog.answering('web').includes('n1'));
+    const call = release(first, 'web:2');
+    await pass(10);
+    expect(call).toMatchObject({ code: 1, hasRun: false, text: expect.stringContaining('no longer answer') });
+    expect(catalog.answering('web')).toContain('n1');
+  });
+
+  it('is not waited for if a third host answers', async () => {
+    catalog.add().ship('web', 'web:1');
+    hangWhile(() => true);
+    const call = release(first, 'web:2');
+    await pass(5);
+    expect(call.code).toBe(0);
+  });
+
+  it('is trusted without an answer once its own agent would have noticed a hang', async () => {
+    hangWhile(() => true);
+    const call = first.redeploy('--wait=1 web');
+    await pass(60);
+    expect(call).toMatchObject({ hasRun: false, text: expect.stringContaining('Waiting up to 65 s') });
+    await pass(10);
+    expect(call.code).toBe(0);
+  });
+
+  it.each([
+    ['web', 1],
+    ['--last web', 0],
+  ])('is waited for only within the timeout of "%s"', async (args, code) => {
+    hangWhile(() => true);
+    const call = first.redeploy(`--wait=1 --timeout=8 ${args}`);
+    await pass(13);
+    expect([call.code, call.hasRun]).toEqual([code, code === 0]);
+  });
+
+  it('is taken from the catalog if its check is of another kind', async () => {
+    second.ship('web', 'web:1', { labels: { SERVICE_CHECK_HTTP: '', SERVICE_CHECK_TCP: 'true' } });
+    const urls = hangWhile(() => true);
+    const call = release(first, 'web:2');
+    await pass(5);
+    expect([call.code, urls]).toEqual([0, []]);
+  });
+
+  it.each([
+    ['192.0.2.9', '10.0.0.2'],
+    ...['10.0.0.1', '127.0.0.1', '::1', '::ffff:127.0.0.1', '0.0.0.0', '169.254.169.254', 'db.example'].map(
+      (address) => [address, address],
+    ),
+  ])('is not asked at %s on a node at %s', async (Address, nodeAddress) => {
+    second.entries = second.entries.map((entry) => ({
+      ...entry,
+      Node: { Node: 'n2', Address: nodeAddress },
+      Service: { ...entry.Service, Address },
+    }));
+    const urls = hangWhile(() => false);
+    const call = first.redeploy('--wait=1 web');
+    await pass(70);
+    expect([call.code, urls, call.text]).toEqual([0, [], expect.stringContaining('cannot confirm')]);
   });
 });

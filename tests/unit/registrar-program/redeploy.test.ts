@@ -269,6 +269,7 @@ describe('a release', () => {
       surveys: [survey(fresh, 'passing')],
       expected: ['web'],
       ended: [],
+      isNew: () => true,
       view: view(next),
       options: SETTINGS,
       ...change,
@@ -324,8 +325,27 @@ describe('a release', () => {
   it('fails at once for a replica that has crashed, unless Docker restarts it', () => {
     const replica = web({}, 'second');
     const text = expect.stringContaining('second exited with code 3');
-    expect(pending({ ended: crash(replica) })).toEqual([{ text, isFinal: true }]);
-    expect(pending({ ended: crash(replica), view: view(next, replica) })).toEqual([{ text, isFinal: false }]);
+    expect(pending({ ended: crash(replica) })).toEqual([{ text, isFinal: true, isUrgent: true }]);
+    expect(pending({ ended: crash(replica), view: view(next, replica) })).toEqual([
+      { text, isFinal: false, isUrgent: true },
+    ]);
+  });
+
+  it('waits after an exit without an error while another container is being inspected', () => {
+    const ended = crash(web({}, 'migration'), 0);
+    const surveys = [survey([], '')];
+    expect(pending({ ended, surveys, view: view() })).toMatchObject([{ isFinal: true }]);
+    const inspecting = { ...view(), unsettled: new Set([next.Id]) };
+    expect(pending({ ended, surveys, view: inspecting })).toMatchObject([{ isFinal: false }]);
+  });
+
+  it('is not failed by the invalid label of an older container, or of another service', () => {
+    const labels = { SERVICE_CHECK_HTTP: 'up' };
+    expect(pending({ view: view(next, web({ labels }, 'older')), isNew: (id) => id === next.Id })).toEqual(
+      [],
+    );
+    const other = container('api', { labels: { ...labels, SERVICE_NAME: 'api' }, ports: { '80/tcp': 81 } });
+    expect(pending({ view: view(next, other) })).toEqual([]);
   });
 });
 

@@ -9,6 +9,7 @@ import type { Host } from '../../../src/registrar/redeploy/host.js';
 import { instancesOf } from '../../../src/registrar/redeploy/instances.js';
 import { Sightings } from '../../../src/registrar/redeploy/last-instance.js';
 import { serve } from '../../../src/registrar/redeploy/run.js';
+import type { ContainerExit } from '../../../src/shared/capabilities/registrar/labels/exits.js';
 import type {
   InspectedContainer,
   ServiceDefinition,
@@ -53,7 +54,7 @@ export class SimulatedHost {
   entries: HealthEntry[] = [];
   /** The output of each check. */
   output = 'said';
-  /** Plays the containers' web servers. */
+  /** Plays the web servers that this host asks, also those of other hosts. */
   respond: Host['requestCheck'] = async () => ({ status: 200, location: undefined });
   readonly #containers = new Map<string, InspectedContainer>();
   readonly #mapper: Mapper;
@@ -98,7 +99,7 @@ export class SimulatedHost {
       sightings: new Sightings(),
       holds: new Set(),
       listeners: new Set(),
-      engine: { inspect: async () => undefined },
+      engine: { inspect: async (id) => [...this.#containers.values()].find(({ Id }) => Id === id) },
       requestCheck: (check) => this.respond(check),
       settings: () => settings,
       agent: () => agent as AgentApi,
@@ -116,6 +117,7 @@ export class SimulatedHost {
       Id: idOf(`${name} ${this.#shipped++}`),
       Image: `sha256:${(run.imageId ?? 'a').repeat(64)}`,
     });
+    this.#tell(name, 'start');
     this.#reconcile();
   }
 
@@ -128,13 +130,22 @@ export class SimulatedHost {
 
   /** Reports that Docker has sent signals to the container of a service, and that it has exited. */
   exit(name: string, signals: readonly number[], code: number, at = Date.now()): void {
+    for (const signal of signals) this.#tell(name, 'kill', { signal: String(signal) }, at);
+    this.#tell(name, 'die', { exitCode: String(code) }, at);
+  }
+
+  /** Lets the container of a service exit by itself. With a restart policy, Docker still lists it. */
+  crash(name: string, code: number, restarts = false): void {
+    const at = Date.now();
+    this.#tell(name, 'die', { exitCode: String(code) }, at, { at, requested: false, code, streak: 1 });
+    if (restarts) this.change(name, { State: { Running: true, Restarting: true } });
+    else this.remove(name);
+  }
+
+  #tell(name: string, Action: string, Attributes = {}, at = Date.now(), exit?: ContainerExit): void {
     const ID = this.#containers.get(name)?.Id ?? '';
-    const tell = (Action: string, Attributes: Record<string, string>): void => {
-      for (const listener of this.#host.listeners)
-        listener({ Action, Actor: { ID, Attributes }, time: at / 1000, timeNano: (at + 1) * 1e6 }, undefined);
-    };
-    for (const signal of signals) tell('kill', { signal: String(signal) });
-    tell('die', { exitCode: String(code) });
+    for (const listener of this.#host.listeners)
+      listener({ Action, Actor: { ID, Attributes }, time: at / 1000, timeNano: (at + 1) * 1e6 }, exit);
   }
 
   remove(name: string): void {
@@ -181,7 +192,7 @@ export class SimulatedHost {
   #entryOf({ Name, Checks, ...service }: ServiceDefinition, isPassing: boolean): HealthEntry {
     const old = this.entries.find(({ Service }) => Service.ID === service.ID);
     const entryAt = (ModifyIndex: number): HealthEntry => ({
-      Node: { Node: this.#mapper.settings.node },
+      Node: { Node: this.#mapper.settings.node, Address: this.#mapper.settings.address },
       Service: {
         ...service,
         Service: Name,
@@ -193,6 +204,7 @@ export class SimulatedHost {
         ServiceID: service.ID,
         Status: isPassing ? 'passing' : 'critical',
         Output: this.output,
+        Type: check.HTTP === undefined ? 'tcp' : 'http',
       })),
     });
     const isUnchanged =
