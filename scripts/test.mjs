@@ -28,6 +28,7 @@
  *   RAFTYARD_GENERATED_SEED   their seed, or `new`
  *   RAFTYARD_TEST_BUCKET      a real S3 server
  *   RAFTYARD_TEST_CADDY       another Caddy binary
+ *   RAFTYARD_TEST_SUDO        another sudo binary for the release that loses its terminal, such as sudo-rs
  *   RAFTYARD_TEST_PROMETHEUS  another Prometheus binary
  *   RAFTYARD_ELECTRON         the Electron executable
  *   VITEST_MAX_WORKERS        how many files of unit tests run at a time; `--maxWorkers` does not override vitest.config.ts

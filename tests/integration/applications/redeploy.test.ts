@@ -2,8 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { registrarName } from '../../../src/shared/capabilities/registrar/desired/paths.js';
-import { reaches } from '../../../src/shared/values/index.js';
-import { applyTo, CONSUL, consulVersion, destroyAll, range, reboot } from '../support/range.js';
+import { applyTo, CONSUL, destroyAll, reboot } from '../support/range.js';
 import { underRequests } from '../support/redeploy.js';
 import {
   adviceIn,
@@ -22,6 +21,7 @@ import {
   settled,
   setUp,
   started,
+  sudoUnderTest,
   tearDown,
   topology,
   versions,
@@ -46,7 +46,7 @@ it('ships a first release at once, and a second one in turns without losing a re
       expect(code, text).toBe(0);
       expect(text).toMatch(/web was replaced, and has the same image as before: \S+ \([0-9a-f]{12}\)/);
       expect(text).toContain('The old container web was killed without "docker stop"');
-      expect(text).not.toContain('redirected');
+      expect(text).not.toContain('cannot confirm');
       expect(text).not.toMatch(/[0-9a-f]{8}-[0-9a-f]{4}-/);
     }
   });
@@ -78,25 +78,80 @@ it('stops the waiting hosts after a broken release, and then ships its fix', asy
   await settled();
 });
 
-it('warns that another host has answered the check of a release that only redirects', async () => {
-  const { code, text } = await redeploy('docker03', 'web ship web 8087 redirects');
-  expect(code, text).toBe(0);
-  expect(text).toContain(
-    `is redirected to ${range.hosts[0]?.address}:8087, so it did not test this container`,
-  );
-  expect(text).toContain('SERVICE_CHECK_HTTP_HOST');
+it('fails a release that only redirects to another host, and names its log', async () => {
+  const { code, text } = await redeploy('docker03', '--timeout 6 web ship web 8087 redirects');
+  expect(code, text).toBe(1);
+  expect(text).toContain('Check a path that answers 200');
+  expect(text).toContain('docker logs --tail 50 web');
   expect(text).not.toContain('secret');
 });
 
-it.each(['-tt', '-T'])('finishes a release whose client of ssh %s is killed', async (terminal) => {
-  const command = `touch /tmp/begun; until rm /tmp/dropped; do sleep 0.2; done 2>/dev/null
-    docker stop -t 0 web && ship web 8087 after${terminal}`;
-  await dropSession(terminal, `${REDEPLOY} --wait 0 web sh -c '${command}'`, () =>
+/** Ships a version after a migration that prints 1 MB, and kills the SSH client when that has begun. */
+async function shipWithoutClient(terminal: string, version: string, sudo = ''): Promise<void> {
+  // docker passes SIGHUP to the container, even if the signal was ignored at its start.
+  const migration = `docker run --rm --init -v /tmp:/host --entrypoint sh ${CONSUL} -c \\
+    "touch /host/begun; until rm /host/dropped; do sleep 0.2; done 2>/dev/null; seq 170000"`;
+  const command = `docker stop -t 0 web; ${migration} && ship web 8087 ${version}`;
+  await dropSession(terminal, `${sudo} ${REDEPLOY} --wait 0 web sh -c '${command}'`, () =>
     eventually(() => on('docker03', 'rm /tmp/begun 2>/dev/null && echo begun; true')).toBe('begun'),
   );
   await on('docker03', 'touch /tmp/dropped');
-  await eventually(jobCode).not.toBe('');
-  expect([await jobCode(), (await versions())[2]]).toEqual(['0', `after${terminal}`]);
+  await eventually(async () => (await versions())[2]).toBe(version);
+  await settled();
+}
+
+it.each(['-tt', '-T'])('finishes a release whose client of ssh %s is killed', async (terminal) => {
+  await shipWithoutClient(terminal, `after${terminal}`);
+  await eventually(jobCode).toBe('0');
+});
+
+more.it('finishes a release under sudo whose terminal is lost', async () => {
+  await shipWithoutClient('-tt', 'after-sudo', await sudoUnderTest());
+  await eventually(() => on('docker03', `pgrep -fc '^bash ${REDEPLOY}'; true`)).toBe('0');
+});
+
+more.it('fails a release that listens nowhere, although docker-proxy passes its check', async () => {
+  // Docker serves a port on IPv6 through its proxy if the container has only IPv4.
+  await on('docker03', 'ip addr replace fd00:115::13/128 dev lo');
+  const run = (start: string) =>
+    redeploy(
+      'docker03',
+      `--timeout 8 --last v6 docker run -d --name v6 -p '[fd00:115::13]:8095:80' -l SERVICE_NAME=v6 --entrypoint sh ${CONSUL} -c '${start}'`,
+    ).finally(() => on('docker03', 'docker rm -f v6'));
+  const deaf = await run('exec sleep 600');
+  const late = await run('sleep 3; exec httpd -f -p 80');
+  await on('docker03', 'ip addr del fd00:115::13/128 dev lo');
+  expect([deaf.code, deaf.text]).toEqual([1, expect.stringContaining('no connection on its own port 80')]);
+  expect(late.code, late.text).toBe(0);
+});
+
+more.it('fails a release without a check label that listens nowhere', async () => {
+  const { code, text } = await redeploy('docker03', '--timeout 6 web env CHECK= ship web 8087 deaf');
+  expect([code, text]).toEqual([1, expect.stringContaining('SERVICE_CHECK_TCP=false')]);
+  expect((await redeploy('docker03', 'web ship web 8087 fix')).code).toBe(0);
+});
+
+more.it('fails at once for an invalid label', async () => {
+  const { code, text } = await redeploy('docker03', 'web ship web 8087 fix -l SERVICE_CHECK_INTERVAL=soon');
+  expect([code, text]).toEqual([
+    1,
+    expect.stringMatching(/SERVICE_CHECK_INTERVAL has an invalid.*docker logs/s),
+  ]);
+  expect(text).not.toContain('The timeout');
+  expect((await redeploy('docker03', 'web ship web 8087 fix')).code).toBe(0);
+});
+
+more.it('does not rely on hung instances that still count as passing', async () => {
+  const signalOthers = (signal: string) =>
+    Promise.all(
+      HOSTS.slice(0, 2).map((host) => on(host, `kill -${signal} $(docker inspect -f '{{.State.Pid}}' web)`)),
+    );
+  await settled();
+  await signalOthers('STOP');
+  const { code, text } = await redeploy('docker03', '--timeout 3 web touch /tmp/never');
+  await signalOthers('CONT');
+  expect([code, text]).toEqual([1, expect.stringContaining('cannot confirm that it answers')]);
+  expect(text).not.toContain('has left DNS');
   await settled();
 });
 
@@ -262,6 +317,7 @@ more.it.each(['', '--rm', '--restart always'])(
   async (option) => {
     const { code, text } = await redeploy('docker03', `--timeout 10 web ship web 8087 crash ${option}`);
     expect([code, text]).toEqual([1, expect.stringContaining('The container web exited with code 3')]);
+    expect(text).toMatch(/The container web ha[sd] the image \S+ .*docker logs/);
     expect((await redeploy('docker03', 'web ship web 8087 fix')).code).toBe(0);
   },
 );
@@ -277,19 +333,12 @@ more.it.each([
   expect([code, /The old container web (.*), so/.exec(text)?.[1]]).toEqual([0, fault]);
 });
 
-more.it(
-  'advises a path if a check with a host is redirected, which fails it unless the agent is old',
-  async () => {
-    const args = '--timeout 10 web ship web 8087 redirects -l SERVICE_CHECK_HTTP_HOST=shop.example';
-    const { code, text } = await redeploy('docker03', args);
-    const followsRedirects = !reaches(consulVersion(), '1.11.5');
-    expect([code, text]).toEqual([
-      followsRedirects ? 0 : 1,
-      expect.stringContaining('a path that answers 200'),
-    ]);
-    expect((await redeploy('docker03', 'web ship web 8087 fix')).code).toBe(0);
-  },
-);
+more.it('advises a path if a check with a host is redirected', async () => {
+  const args = '--timeout 10 web ship web 8087 redirects -l SERVICE_CHECK_HTTP_HOST=shop.example';
+  const { code, text } = await redeploy('docker03', args);
+  expect([code, text]).toEqual([1, expect.stringContaining('a path that answers 200')]);
+  expect((await redeploy('docker03', 'web ship web 8087 fix')).code).toBe(0);
+});
 
 more.it.each([
   ['an initial status', '-l SERVICE_CHECK_INITIAL_STATUS=passing'],
@@ -317,7 +366,10 @@ more.it('refuses to take the last instances, unless it gets --last', async () =>
 });
 
 more.it('warns of an instance without a check, and of a tag that only this host has', async () => {
-  const first = await redeploy('docker03', 'api env CHECK= ship api 8091 one -l SERVICE_TAGS=primary');
+  const first = await redeploy(
+    'docker03',
+    'api env CHECK= ship api 8091 one -l SERVICE_CHECK_TCP=false -l SERVICE_TAGS=primary',
+  );
   expect([first.code, first.text]).toEqual([0, expect.stringContaining('has no health check')]);
   const second = await redeploy('docker03', 'api ship api 8091 two');
   expect([second.code, second.text]).toEqual([0, expect.stringContaining('primary.api will not answer')]);

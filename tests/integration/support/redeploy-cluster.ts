@@ -28,13 +28,14 @@ export const REDEPLOY = '/opt/consul/redeploy';
 
 /**
  * Arguments: the container, its port, its version, and further options of `docker run`. It needs a second to start, and closes its port as
- * soon as it is stopped. The version `broken` has no page, `crash` exits, `redirects` sends every request to docker01, and `ends-N` exits
- * with N on SIGTERM.
+ * soon as it is stopped. The version `broken` has no page, `deaf` listens nowhere, `crash` exits,
+ * `redirects` sends every request to docker01, and `ends-N` exits with N on SIGTERM.
  */
 const SHIP = `#!/bin/sh
 name=$1 port=$2 version=$3; shift 3
 case $version in
   broken) start='mkdir /www' ;;
+  deaf) start='exec sleep 9999' ;;
   crash) start='exit 3' ;;
   redirects) start="mkdir -p /www/cgi-bin; cd /www/cgi-bin; printf '%s\\\\n' '#!/bin/sh' 'echo Status: 302 Found' 'echo Location: http://${range.hosts[0]?.address}:8087/?secret' echo >index.cgi; chmod +x index.cgi" ;;
   ends-*) start="mkdir /www; echo $version >/www/index.html; httpd -p 80 -h /www; trap 'exit \${version#ends-}' TERM; sleep 9999 & wait" ;;
@@ -126,7 +127,11 @@ export async function setUp(): Promise<void> {
 }
 
 export async function tearDown(): Promise<void> {
-  await Promise.all(HOSTS.map((host) => on(host, 'rm -f /usr/local/bin/ship; userdel -f deploy; true')));
+  await Promise.all(
+    HOSTS.map((host) =>
+      on(host, 'rm -f /usr/local/bin/ship /usr/local/bin/sudo-under-test; userdel -f deploy; true'),
+    ),
+  );
   await bareHosts(topology);
 }
 
@@ -166,6 +171,16 @@ export async function dropSession(
     client.kill('SIGKILL');
   }
   await eventually(() => on('docker03', 'test -e /proc/$(cat /tmp/job.sshd) || echo gone')).toBe('gone');
+}
+
+/** Returns the `sudo` of docker03, or a copy there of the file in RAFTYARD_TEST_SUDO, such as a build of sudo-rs. */
+export async function sudoUnderTest(): Promise<string> {
+  const file = process.env.RAFTYARD_TEST_SUDO;
+  if (file === undefined) return 'sudo';
+  const copy = '/usr/local/bin/sudo-under-test';
+  await onHost(topology, 'docker03', (connection) => connection.writeFile(copy, readFileSync(file), 0o755));
+  await on('docker03', `chmod u+s ${copy}`);
+  return copy;
 }
 
 /** Returns the exit code of the script of {@link dropSession}; empty while it runs. */
