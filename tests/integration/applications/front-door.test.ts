@@ -26,18 +26,18 @@ const ROOT_CERTIFICATE = '/var/lib/docker/volumes/caddy_data/_data/caddy/pki/aut
  * Answers with its version and the request's body, slowly enough that requests are always running, and finishes them on SIGTERM. It answers
  * 503 in its first second, and the version `broken` always does, so a proxy that keeps an address cannot hide that by trying another.
  * Like Django in production, it accepts only requests for its domain that arrived over HTTPS. After SIGUSR2, only its health check fails.
- * It resets the connection of its first request for `/reset`.
+ * It resets requests for `/reset` for a second, because Go's client would repeat a single one before Caddy sees it.
  */
 const server = (
   version: string,
 ): string => `const isReady = () => ${version !== 'broken'} && process.uptime() > 1;
-let failsCheck = false, hasReset = false;
+let failsCheck = false, resetsUntil;
 process.on('SIGUSR2', () => (failsCheck = true));
 const server = require('http').createServer(async (request, response) => {
   const { host, 'x-forwarded-proto': scheme } = request.headers;
   if (host !== '${DOMAIN}' || scheme !== 'https') return response.writeHead(400).end();
   if (request.url === '/health' && failsCheck) return response.writeHead(500).end();
-  if (request.url === '/reset' && !hasReset) return (hasReset = true), request.socket.resetAndDestroy();
+  if (request.url === '/reset' && Date.now() < (resetsUntil ??= Date.now() + 1000)) return request.socket.resetAndDestroy();
   const body = await require('stream/consumers').text(request).catch(() => 'aborted');
   setTimeout(() => response.writeHead(isReady() ? 200 : 503).end(('${version} ' + body).trim()), 100);
 }).listen(8000);
