@@ -90,7 +90,7 @@ it('fails a release that only redirects to another host, and names its log', asy
 async function shipWithoutClient(terminal: string, version: string, sudo = ''): Promise<void> {
   // docker passes SIGHUP to the container, even if the signal was ignored at its start.
   const migration = `docker run --rm --init -v /tmp:/host --entrypoint sh ${CONSUL} -c \\
-    "touch /host/begun; until rm /host/dropped; do sleep 0.2; done 2>/dev/null; seq 170000"`;
+    "touch /host/begun; until rm /host/dropped; do sleep 0.2; done 2>/dev/null; seq -s , 170000"`;
   const command = `docker stop -t 0 web; ${migration} && ship web 8087 ${version}`;
   await dropSession(terminal, `${sudo} ${REDEPLOY} --wait 0 web sh -c '${command}'`, () =>
     eventually(() => on('docker03', 'rm /tmp/begun 2>/dev/null && echo begun; true')).toBe('begun'),

@@ -53,12 +53,13 @@ discard_while_blocked() {
 }
 
 # A write to a lost terminal can block instead of failing, as it does under sudo-rs. So another process watches each write.
-## One read of dd returns what is there, also an unfinished line. The dot keeps the final line breaks.
+## One read of dd returns what is there, also an unfinished line. The dot keeps the final line breaks. A terminal that has hung up
+## no longer counts as one, which ends the loop.
 copy_to_terminal() {
   local LC_ALL=C
   exec {raftyard_input}<&0
   exec {raftyard_reports}> >(discard_while_blocked)
-  while raftyard_part=$(dd bs=4096 count=1 && echo .) && [ "$raftyard_part" != . ]; do
+  while [ -t 1 ] && raftyard_part=$(dd bs=16384 count=1 && echo .) && [ "$raftyard_part" != . ]; do
     echo writing >&"$raftyard_reports"
     printf %s "${raftyard_part%.}"
     echo written >&"$raftyard_reports"
