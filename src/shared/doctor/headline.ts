@@ -71,6 +71,8 @@ function errorHeadline({ code, problems: [first] }: ProblemRow, { machineOf }: H
     case 'resolver-silent':
     case 'resolver-upstream':
       return msg`A DNS resolver is not working`;
+    case 'container-dns-broken':
+      return msg`Containers cannot resolve names`;
     case 'checks-unsynced':
       return msg`The catalog is out of date`;
     case 'service-missing':

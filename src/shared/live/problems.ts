@@ -3,7 +3,7 @@
 import { actionsOf, type Message, msg, type Text } from '../text/index.js';
 import type { LiveProblem, LiveProblemCode, ProblemSeverity } from './types.js';
 
-const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
+export const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'data-lost': 'error',
   'not-restored': 'warning',
   'work-unfinished': 'error',
@@ -61,6 +61,7 @@ const SEVERITY: Readonly<Record<LiveProblemCode, ProblemSeverity>> = {
   'resolver-down': 'error',
   'resolver-silent': 'error',
   'resolver-upstream': 'error',
+  'container-dns-broken': 'error',
   'forwarding-blocked': 'error',
   'port-not-closed': 'error',
   'client-failing': 'error',

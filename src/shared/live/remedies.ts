@@ -215,6 +215,7 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   ],
   'port-not-closed': () => [PLAN, { kind: 'containers' }],
   'resolver-upstream': (problem) => [PLAN, place(problem)],
+  'container-dns-broken': (problem) => [PLAN, place(problem)],
   'resolver-silent': (problem) => [PLAN, place(problem)],
   'dns-musl': { manual: msg`Raftyard adds resolvers only if the document has dns.resolver: true.` },
   'dns-short-names': { manual: msg`Raftyard cannot tell whether your applications still use short names.` },

@@ -9,6 +9,7 @@ import { FORWARD_FILTERS } from '../probes/forwarding.js';
 import { type FolderFacts, isArchiveName } from '../probes/snapshot-folder.js';
 import type { SnapshotSummary } from '../probes/snapshot-summary.js';
 import { msg } from '../text/index.js';
+import { dnsOutage } from './dns-outage.js';
 import {
   date,
   flag,
@@ -232,6 +233,7 @@ const containerDns = z.object({
   upstream: list(name, 100),
   /** The resolver's upstream servers, if it gets no answer from them although the host gets one from its own. */
   failingUpstream: list(name, 100).exactOptional(),
+  outage: dnsOutage.exactOptional(),
 });
 export type ContainerDns = z.output<typeof containerDns>;
 

@@ -223,6 +223,7 @@ export type LiveProblemCode =
   | 'resolver-down'
   | 'resolver-silent'
   | 'resolver-upstream'
+  | 'container-dns-broken'
   | 'unchecked';
 
 /** Servers that form one Raft cluster. */

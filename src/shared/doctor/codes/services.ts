@@ -209,6 +209,10 @@ export const SERVICE_CODES = {
       'dns-upstream',
     ),
   ),
+  'container-dns-broken': entry(
+    msg`Containers cannot use their host’s resolver`,
+    msg`Restore Docker’s DNS setting, its bridge’s address or the firewall’s rules.`,
+  ),
   'resolver-silent': entry(msg`A resolver does not answer`, msg`Read its log, and restart its container.`),
   unexplained: entry(
     msg`Raftyard found no cause for these symptoms`,
