@@ -2,6 +2,7 @@
 
 import { knownVerdicts } from '../live/names/index.js';
 import { isVerdict } from '../live/problems.js';
+import { mayHideFault } from '../live/rules/gaps.js';
 import { DATA_FIRST, isAboutData, unsafeActions } from '../live/server-sets.js';
 import { buildLiveState } from '../live/state.js';
 import { showsNoFailure } from '../live/status.js';
@@ -140,11 +141,15 @@ export function evaluate(evidence: InspectedEvidence, mutes: readonly Mute[] = [
   const findings = unmuted.filter((finding) => finding.severity !== 'risk' || !isMuted(mutes, finding));
   const faults = [...c.causes, ...ofMutes].filter(isFault);
   const isUnknown = faults.every((one) => isOutOfSight(one) || isOnlySilent(one, c));
+  const unchecked = [...notes, ...uncheckedIn(c, new Set(RULES.flatMap(({ reads }) => reads)))];
+  // By address, most readings are always missing, and the verdict says so.
+  const isPartlySeen = evidence.address === undefined && unchecked.some(mayHideFault);
+  const isHealthy = faults.length === 0 && !isPartlySeen;
   const hide = findingRedactor(evidence);
   return {
     cluster: evidence.name,
     asOf: new Date(c.at).toISOString(),
-    health: faults.length === 0 ? 'healthy' : isUnknown ? 'unknown' : 'faulty',
+    health: isHealthy ? 'healthy' : isUnknown ? 'unknown' : 'faulty',
     ...(evidence.address !== undefined && { apiOnly: true }),
     findings: hide(findings),
     notes: hide(all.filter((one) => one.severity === 'note')),
@@ -154,9 +159,7 @@ export function evaluate(evidence: InspectedEvidence, mutes: readonly Mute[] = [
       mutedNodes.length +
       ruled.causes.filter((one) => missingEntries(ruled, one)?.length === 0).length +
       [...knownVerdicts(start.evidence).values()].filter(({ muted }) => muted).length,
-    unchecked: hide(
-      [...notes, ...uncheckedIn(c, new Set(RULES.flatMap(({ reads }) => reads)))].map(withSafeHint),
-    ),
+    unchecked: hide(unchecked.map(withSafeHint)),
     ...hide(defined({ paths: pathsSummary(c), load: loadSummary(c), history: historySummary(c) })),
   };
 }

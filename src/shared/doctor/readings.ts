@@ -45,10 +45,15 @@ const READINGS = {
 
 export type ReadingName = keyof typeof READINGS;
 
+/** These show only risks, or what is over. */
+const WITHOUT_FAULTS: ReadonlySet<string> = new Set<ReadingName>(['locks', 'history']);
+
 /** Returns notes on what is missing of these readings, and on the hosts that showed no agent. */
 export function uncheckedIn(c: Case, declared: ReadonlySet<string>): LiveProblem[] {
   const { evidence, datacenters, agents } = c;
-  const gaps = Object.entries(READINGS).flatMap(([name, gapsIn]) => (declared.has(name) ? gapsIn(c) : []));
+  const gaps = Object.entries(READINGS).flatMap(([name, gapsIn]) =>
+    declared.has(name) ? gapsIn(c).map((one) => ({ showsFaults: !WITHOUT_FAULTS.has(name), ...one })) : [],
+  );
   const idle = evidence.inspection.hosts.filter(
     ({ name }) => !agents.some(({ host }) => host === name) && !c.causes.some(({ host }) => host === name),
   );
@@ -60,6 +65,7 @@ export function uncheckedIn(c: Case, declared: ReadonlySet<string>): LiveProblem
         { datacenter: '', host },
         copyOf(msg`${host}: ${gapOf(facts)?.reason ?? msg`no agent was found`}`, {
           isUnreadable: facts.state !== 'complete',
+          mayHideFault: facts.state !== 'complete',
         }),
       ),
     ),

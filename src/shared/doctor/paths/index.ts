@@ -3,6 +3,7 @@ import { groupBy } from '../../group-by.js';
 import { NO_LOGIN } from '../../live/evidence.js';
 import { firstBroken, originText, type PathHop } from '../../live/lookup-path.js';
 import type { Skipped } from '../../live/rules/rule.js';
+import type { LiveProblemCode } from '../../live/types.js';
 import { oncePer } from '../../memo.js';
 import { type Gap, gapOf, visibleIn } from '../../reading.js';
 import { english, type Message, msg, offering, suggest } from '../../text/index.js';
@@ -14,7 +15,7 @@ import type { PathCode } from '../codes/paths.js';
 import { isFault } from '../codes.js';
 import { type Agent, type Case, type Cause, type CauseRule, hasOutage, observed } from '../rules/case.js';
 import { NOT_TRIED, OUTSIDE } from './dns.js';
-import type { PathsEvidence, Trip } from './evidence.js';
+import type { HostSetup, PathsEvidence, Trip } from './evidence.js';
 import { Network } from './network.js';
 import { tagIn } from './unanswered-name.js';
 import { walk } from './walk.js';
@@ -42,6 +43,12 @@ const walked = ({ evidence }: Case): Walked[] => (evidence.paths ? walkAll(evide
 
 const AGENT_FAULTS = { ...START_CODES, ...JOIN_CODES, ...LOAD_FAULTS };
 
+const WITHOUT_RESOLVER: readonly LiveProblemCode[] = [
+  'resolver-down',
+  'resolver-silent',
+  'container-dns-broken',
+];
+
 /** A document has an entry for each agent of a machine, and the paths name only one of them. */
 const agentsOn = (c: Case, host: string | undefined): Agent[] =>
   c.agents.filter(({ node }) =>
@@ -62,7 +69,7 @@ function isExcused(c: Case, host: string | undefined): boolean {
     c.causes.some((cause) => isOfAgent(cause) && isAt(cause)) ||
     c.problems.some(
       (one) =>
-        (one.host === host && (one.code === 'resolver-down' || one.code === 'resolver-silent')) ||
+        (one.host === host && WITHOUT_RESOLVER.includes(one.code)) ||
         (one.code === 'node-failed' && agents.some(({ node }) => node === one.node)),
     )
   );
@@ -227,6 +234,11 @@ export const PATH_RULES: readonly CauseRule[] = [pathCauses];
 
 const SUBJECT = msg`paths from applications to services`;
 
+const NEEDS_ROOT = msg`Log in as root, or as a user who may use sudo.`;
+
+const hasUnreadContainers = (setup: HostSetup | undefined): boolean =>
+  setup?.containers.some(({ resolver, isInfrastructure }) => !isInfrastructure && !resolver) === true;
+
 /** Returns what could not be checked. */
 export function pathsGaps(c: Case): Skipped[] {
   const { paths, inspection } = c.evidence;
@@ -242,10 +254,8 @@ export function pathsGaps(c: Case): Skipped[] {
     ),
     ...paths.hosts.flatMap(({ name, setup }) => [
       ...skipped(gapOf(setup), name),
-      ...(visibleIn(setup)?.containers.some(
-        ({ resolver, isInfrastructure }) => !isInfrastructure && !resolver,
-      )
-        ? skipped({ cause: 'no-access', reason: NOT_TRIED }, name, msg`DNS in containers`)
+      ...(hasUnreadContainers(visibleIn(setup))
+        ? skipped({ cause: 'no-access', reason: NOT_TRIED, hint: NEEDS_ROOT }, name, msg`DNS in containers`)
         : []),
     ]),
     ...[...groupBy(untried, ({ hop }) => english(hop.message)).values()].flatMap((group) => {
@@ -255,10 +265,14 @@ export function pathsGaps(c: Case): Skipped[] {
         subjects.length > 4
           ? msg`${subjects.slice(0, 3).join(', ')} and ${subjects.length - 3} more`
           : msg`${subjects}`;
+      // Addresses outside the hosts are left alone on purpose.
       const hint = message === OUTSIDE && {
         hint: msg`To try another address, use raftyard lookup NAME --from HOST.`,
       };
-      return skipped({ cause: 'no-access', reason: message, ...hint }, undefined, shown);
+      return skipped({ cause: 'no-access', reason: message, ...hint }, undefined, shown).map((one) => ({
+        ...one,
+        showsFaults: message !== OUTSIDE,
+      }));
     }),
   ];
 }
@@ -272,6 +286,8 @@ export interface PathsSummary {
   readonly instancesTried: number;
   /** The hosts and containers from which DNS was followed; empty if nothing shows that DNS is used. */
   readonly dnsFrom: readonly string[];
+  /** Present if a host or a container could not be read, which may use DNS too. */
+  readonly isPartlyRead?: true;
 }
 
 export function pathsSummary(c: Case): PathsSummary | undefined {
@@ -293,5 +309,8 @@ export function pathsSummary(c: Case): PathsSummary | undefined {
     ),
     instancesTried: new Set(all.flatMap(connections).map(({ subject }) => subject)).size,
     dnsFrom: [...new Set(all.flatMap(({ trip }) => (trip.dns ? originText(trip) : [])))],
+    ...(paths.hosts.some(({ setup }) => gapOf(setup) || hasUnreadContainers(visibleIn(setup))) && {
+      isPartlyRead: true,
+    }),
   };
 }

@@ -5,12 +5,15 @@ import type { PathsSummary } from './index.js';
 const SHOWN = 4;
 
 export function pathsText(paths: PathsSummary, verbose = false): Message {
-  const { services, servicesTried, instancesTried, dnsFrom } = paths;
+  const { services, servicesTried, instancesTried, dnsFrom, isPartlyRead } = paths;
   if (services === 0 && dnsFrom.length === 0)
     return msg`No service is registered yet, and DNS was not tested.`;
+  const untested = isPartlyRead
+    ? msg`DNS was not tested, because Raftyard could not read which containers use it.`
+    : msg`DNS was not tested, because Raftyard found no host or running container that uses Consul’s DNS.`;
   const dns =
     dnsFrom.length === 0
-      ? msg`DNS was not tested, because Raftyard found no host or running container that uses Consul’s DNS.`
+      ? untested
       : verbose || dnsFrom.length <= SHOWN
         ? msg`DNS was tested from ${dnsFrom}.`
         : msg`DNS was tested from ${dnsFrom.length} hosts and containers.`;

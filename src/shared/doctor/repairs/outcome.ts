@@ -33,11 +33,9 @@ export function outcomeOf(
       nodesOf(one).some((node) => nodesOf(finding).includes(node)),
   );
   const remains = after.findings.some((one) => isSameFinding(finding, one));
-  // The hosts of lost servers stay unreachable after a recovery, and hide nothing new.
+  // The hosts of lost servers stay unreachable after a recovery, and hide nothing new. Nor does a login that lacks root.
   const faults = after.findings.filter(({ severity }) => severity === 'fault');
   const isAsBefore =
-    faults.length > 0 &&
-    faults.every(({ code }) => code === 'host-unreachable') &&
-    newFaults(before, after).length === 0;
+    faults.every(({ code }) => code === 'host-unreachable') && newFaults(before, after).length === 0;
   return remains || isHidden || (after.health === 'unknown' && !isAsBefore) ? 'remains' : 'repaired';
 }

@@ -2,9 +2,10 @@
 
 import { groupBy } from '../../group-by.js';
 import { UNLOCK_OR_HOSTS } from '../../plan/security/lost.js';
+import type { Gap } from '../../reading.js';
 import { english, msg, namesOr, suggest } from '../../text/index.js';
 import { copyOf, type Message } from '../../text/message.js';
-import { problem } from '../problems.js';
+import { problem, SEVERITY } from '../problems.js';
 import type { LiveProblem } from '../types.js';
 import type { Cluster, Skipped } from './rule.js';
 
@@ -51,7 +52,19 @@ const firstOfEach = <T>(items: readonly T[], key: (item: T) => string): T[] =>
 export interface GapMessage extends Message {
   /** The reading was attempted and failed, as opposed to one that this Consul or this access does not offer. */
   readonly isUnreadable?: boolean;
+  /** The reading could have shown a fault, and better access or another attempt could get it. */
+  readonly mayHideFault?: boolean;
 }
+
+/** What Consul cannot report, or Raftyard does not ask for, has not failed. */
+const FAILURES: readonly Gap['cause'][] = ['failed', 'denied', 'filtered', 'no-access'];
+
+const couldShowFault = ({ codes, showsFaults, gap }: Skipped): boolean =>
+  FAILURES.includes(gap.cause) && (showsFaults ?? codes.some((code) => SEVERITY[code] === 'error'));
+
+/** Returns whether a note on what was not checked leaves health unknown. */
+export const mayHideFault = ({ message }: LiveProblem): boolean =>
+  (message as GapMessage).mayHideFault === true;
 
 /** Returns one note for the rules that were skipped for the same reason. */
 function noteOn(group: readonly [Skipped, ...Skipped[]]): LiveProblem {
@@ -71,7 +84,7 @@ function noteOn(group: readonly [Skipped, ...Skipped[]]): LiveProblem {
   return problem(
     'unchecked',
     { datacenter: place.datacenter },
-    copyOf(msg`${what}: ${gap.reason}`, { isUnreadable }),
+    copyOf(msg`${what}: ${gap.reason}`, { isUnreadable, mayHideFault: group.some(couldShowFault) }),
     gap.cause === 'no-access' ? gap.hint : undefined,
   );
 }

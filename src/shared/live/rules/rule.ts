@@ -31,6 +31,8 @@ interface Description {
 /** A rule that lacked a reading, or a part of one. */
 export interface Skipped extends Description, Scope {
   readonly gap: Gap;
+  /** Whether the rule could have found a fault; by default, whether one of its codes is an error. */
+  readonly showsFaults?: boolean;
 }
 
 export type Rule = (cluster: Cluster) => { readonly problems: LiveProblem[]; readonly skipped: Skipped[] };

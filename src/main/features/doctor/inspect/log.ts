@@ -23,7 +23,10 @@ const READ_MS = 6000;
 /** How long an agent without a stored log is listened to. */
 const LISTEN_MS = 3000;
 
-const NOT_STORED: Gap = { cause: 'no-access', reason: msg`the agent logs to neither the journal nor a file` };
+const NOT_STORED: Gap = {
+  cause: 'unsupported',
+  reason: msg`the agent logs to neither the journal nor a file`,
+};
 
 /** Writes a line of `log_json` like an ordinary one, so that rules match both. */
 function asText(line: string): string {
