@@ -69,7 +69,12 @@ export interface HealthCheck {
   /** Reads the DNS settings of a host's containers, whatever the state of its agent. */
   readonly containerDns?: {
     isEnabled(topology: Topology): boolean;
-    read(topology: Topology, connection: HostConnection, run: RunScript): Promise<Reading<ContainerDns>>;
+    read(
+      topology: Topology,
+      connection: HostConnection,
+      run: RunScript,
+      listContainers: (connection: HostConnection) => Promise<readonly Docker.ContainerInfo[]>,
+    ): Promise<Reading<ContainerDns>>;
   };
   /** Returns the labeled containers among those listed that crashed or cannot be registered, the instances of the others, and crashed workers. */
   failedContainers?(

@@ -1,6 +1,5 @@
 /** Finds the ports of a host that its firewall keeps from its containers. It tries them, because rules can allow a port in many ways. */
 import type Docker from 'dockerode';
-import { DEFAULT_BRIDGE } from '../../shared/desired/discovered.js';
 import { RaftyardError } from '../../shared/errors.js';
 import type { FirewallFacts, ReachableFacts } from '../../shared/plan/facts.js';
 import { admittingCommand, type BlockedService } from '../../shared/probes/own-host.js';
@@ -23,8 +22,8 @@ const DOCKER_MS = 10_000;
 /** Each probe is a process on the host. */
 const AT_ONCE = 200;
 
-const AS_ROOT = '[ "$(id -u)" = 0 ] || { echo file=unreadable; exit 0; }\n';
-const UNTESTED = unavailable(
+export const AS_ROOT = '[ "$(id -u)" = 0 ] || { echo file=unreadable; exit 0; }\n';
+export const UNTESTED = unavailable(
   { cause: 'no-access', reason: msg`the test needs bash, nsenter and root without a password` },
   0,
 );
@@ -66,6 +65,17 @@ export async function readFiltering({ host }: HostConnection, run: RunScript): P
   return complete({ firewall, addresses });
 }
 
+/** Returns the IDs of the bridges through which a container's packets can leave; none if another driver may have its default route. */
+export function bridgesOf(container: Docker.ContainerInfo, networks: readonly Network[]): string[] {
+  const own = endpointsOf(container).map(({ NetworkID }) => networks.find(({ Id }) => Id === NetworkID));
+  if (own.some((network) => network?.Driver !== 'bridge')) return [];
+  return own.flatMap((network) => (network?.Internal === false ? network.Id : []));
+}
+
+/** A VPN client, for example, has routes and a firewall of its own. */
+export const mayFilter = ({ HostConfig }: Docker.ContainerInspectInfo): boolean =>
+  HostConfig.Privileged === true || /NET_ADMIN|ALL/i.test(String(HostConfig.CapAdd));
+
 /** Returns the PID of one container for each set of bridges that containers use. */
 async function sendersAmong(
   docker: Docker,
@@ -74,16 +84,12 @@ async function sendersAmong(
 ) {
   const pids = new Map<string, number>();
   for (const container of containers.filter(hasGateway)) {
-    const own = endpointsOf(container).map(({ NetworkID }) => networks.find(({ Id }) => Id === NetworkID));
-    const key = own.flatMap((network) => (network?.Internal === false ? network.Id : [])).join();
-    // Another driver may have the container's default route.
-    if (key === '' || own.includes(undefined) || pids.has(key)) continue;
+    const key = bridgesOf(container, networks).join();
+    if (key === '' || pids.has(key)) continue;
     const info = await orNull(
       docker.getContainer(container.Id).inspect({ abortSignal: AbortSignal.timeout(DOCKER_MS) }),
     );
-    // A VPN client, for example, has routes and a firewall of its own.
-    const mayFilter = info?.HostConfig.Privileged || /NET_ADMIN|ALL/i.test(String(info?.HostConfig.CapAdd));
-    if (info?.State.Pid && !mayFilter) pids.set(key, info.State.Pid);
+    if (info?.State.Pid && !mayFilter(info)) pids.set(key, info.State.Pid);
   }
   return pids;
 }
@@ -105,8 +111,6 @@ interface Trial extends Filtering {
   readonly containers: readonly Docker.ContainerInfo[];
   /** Only those on an IPv4 address of this host are tried. */
   readonly services: readonly Listener[];
-  /** Also tries port 53 of Docker's bridge, as a service without a name. */
-  readonly withResolver?: boolean;
 }
 
 /**
@@ -123,7 +127,7 @@ const PASSED_MS = 3_600_000;
 export async function readBlocked(
   connection: HostConnection,
   run: RunScript,
-  { firewall, addresses, containers, services, withResolver }: Trial,
+  { firewall, addresses, containers, services }: Trial,
 ): Promise<Reading<readonly BlockedService[]>> {
   const { kind } = firewall;
   if (!firewall.active || !isOpenable(kind) || !containers.some(hasGateway)) return complete([]);
@@ -133,12 +137,8 @@ export async function readBlocked(
     filters: { driver: ['bridge'] },
     abortSignal: AbortSignal.timeout(DOCKER_MS),
   });
-  const [bridge = DEFAULT_BRIDGE] = namedBridges(networks.filter(({ Name }) => Name === 'bridge'));
   const own = addresses.filter(({ address }) => ipFamily(address) === 4);
-  const resolver = own.flatMap(({ address, ...on }) =>
-    withResolver && on.interface === bridge ? { name: '', address, port: 53 } : [],
-  );
-  const places = [...services, ...resolver]
+  const places = services
     .map(({ name, address, port }) => ({ service: name, address: address || advertise, port }))
     .filter(({ address, port }) => port > 0 && own.some((one) => one.address === address));
   const pids = await sendersAmong(docker, containers, networks);

@@ -171,6 +171,7 @@ const DIFFERS: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'foreign-file',
   'port-taken',
   'api-not-listening',
+  'dns-address-lost',
   'other-cluster',
   'orphan',
   'returned',
@@ -387,6 +388,8 @@ export function driftOf(
   const stopping = new Set(blockingIssues(plan));
   for (const issue of plan.issues) {
     if (DIFFERS.has(issue.code)) found.push({ ...issueDifference(issue), cause: 'foreign' });
+    else if (issue.code === 'dns-outage' || issue.code === 'dns-restart-due')
+      found.push({ ...issueDifference(issue), cause: 'names' });
     else if (issue.code === 'keyring-waits') found.push({ ...issueDifference(issue), cause: 'keyring' });
     else if (issue.code === 'returned-removed') found.push({ ...issueDifference(issue), cause: 'former' });
     else if (stopping.has(issue) || isOmission(issue) || isUnread(issue)) unseen.push(issueDifference(issue));

@@ -76,7 +76,7 @@ async function statusOn({
     return counted([...(paths[0]?.endsWith('Corefile') ? settings : files), 'done=yes'].join('\n'));
   };
   const connection = { host: topology.hosts[0], docker: async () => docker } as unknown as HostConnection;
-  const containerDns = await readContainerDns(topology, connection, run);
+  const containerDns = await readContainerDns(topology, connection, run, async () => []);
   const live = liveStateOf(withSurvey(healthy(), { hosts: [hostSurvey('node4', { containerDns })] }));
   expect(statusOf(live).healthy).toBe(!lines.includes('upstream=fails'));
   const said = live.problems.map(
@@ -89,8 +89,8 @@ it('says nothing about full names, and needs only two parallel requests for that
   expect(await statusOn({})).toEqual({ said: [], requests: 2 });
 });
 
-const UNRESTARTED = ['changed=yes', 'started=10'];
-const OUTLIVED = ['live-restore=yes', 'started=90'];
+const UNRESTARTED = ['changed=yes', 'engine-start=10'];
+const OUTLIVED = ['live-restore=yes', 'engine-start=90'];
 
 it.each<[string, Host, RegExp]>([
   [

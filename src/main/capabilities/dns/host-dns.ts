@@ -7,9 +7,9 @@ import { gapFrom } from '../../consul/reading.js';
 import type { NodeLocation } from '../../engine/agents/servers.js';
 import type { HostConnection } from '../../host/types.js';
 import { scriptRunner } from '../../probes/unprompted.js';
-import { readDnsSettings } from './containers.js';
 import { resolverProblems } from './health.js';
 import type { HostDns } from './resolving.js';
+import { readDnsSettings } from './settings.js';
 
 const TIMEOUT_MS = 10_000;
 

@@ -1,17 +1,22 @@
 /** Says whether containers can resolve the name of a lookup. */
 
 import { digCommand, type LookupNote, type LookupResult } from '../../../shared/live/index.js';
-import { isForAllContainers } from '../../../shared/topology/container-dns.js';
+import { outageHint, outageMessage } from '../../../shared/probes/dns-outage.js';
+import { visibleIn } from '../../../shared/reading.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { defined } from '../../../shared/values/defined.js';
 import { familyOf, isIpAddress } from '../../../shared/values/index.js';
 import { gapFrom } from '../../consul/reading.js';
 import type { ClusterAccess } from '../../engine/access/index.js';
+import { containersOn } from '../../engine/observe/containers.js';
+import type { HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
 import { type RunScript, scriptRunner } from '../../probes/unprompted.js';
 import type { LookupFindings } from '../contract.js';
-import { readDnsSettings } from './containers.js';
+import { networksOn } from './docker-bridge.js';
 import { readResolver } from './health.js';
+import { readOutage } from './outage.js';
+import { readDnsSettings } from './settings.js';
 
 /** Returns the YAML that turns on DNS for containers. The classic style and progrium/consul have no resolver. */
 const settingFor = ({ bootstrap, image }: Topology): string =>
@@ -32,9 +37,24 @@ const unreadNotes = (error: unknown): LookupNote[] => [
   { code: 'unread', of: 'container-dns', reason: gapFrom(error).reason },
 ];
 
-async function optInNotes(topology: Topology, host: string, run: RunScript): Promise<LookupNote[]> {
-  const address = isForAllContainers(topology) ? undefined : (await readDnsSettings(topology, run)).optIn;
-  return address === undefined ? [] : [{ code: 'container-dns-opt-in', host, address }];
+/** Returns whether the containers of a host cannot use its resolver, or have to opt in. */
+async function hostNotes(
+  topology: Topology,
+  connection: HostConnection,
+  run: RunScript,
+): Promise<LookupNote[]> {
+  const host = connection.host.name;
+  const [settings, networks, containers] = await Promise.all([
+    readDnsSettings(topology, run),
+    networksOn(connection),
+    containersOn(connection),
+  ]);
+  const outage = visibleIn(await readOutage({ topology, connection, run, settings, networks, containers }));
+  if (outage !== undefined)
+    return [{ code: 'resolver-down', host, reason: outageMessage(host, outage), hint: outageHint(outage) }];
+  return settings.optIn === undefined
+    ? []
+    : [{ code: 'container-dns-opt-in', host, address: settings.optIn }];
 }
 
 /** Returns the problem of the resolver on the queried host, or the command that asks it as a container does. */
@@ -47,8 +67,9 @@ async function resolverFindings(
   return await withHost(via, context, async (connection): Promise<LookupFindings> => {
     const [{ problems, address = '' }, notes] = await Promise.all([
       readResolver(topology, node, connection),
-      optInNotes(topology, asked.host, scriptRunner(connection, readsAsRoot)).catch(unreadNotes),
+      hostNotes(topology, connection, scriptRunner(connection, readsAsRoot)).catch(unreadNotes),
     ]);
+    if (notes.some(({ code }) => code === 'resolver-down')) return { notes };
     const [problem] = problems;
     if (problem !== undefined)
       return {

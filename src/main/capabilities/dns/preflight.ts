@@ -4,6 +4,7 @@ import { ENGINE_IS_MARKED } from '../../../shared/capabilities/dns/desired/engin
 import { EXPORT_FOLDER, OPT_IN_MARK } from '../../../shared/capabilities/dns/desired/export-marks.js';
 import { UPLINK_FILE } from '../../../shared/capabilities/dns/desired/host-servers.js';
 import {
+  bridgeIn,
   DNSMASQ_SERVERS,
   hasShortNames,
   lacksLocalAgent,
@@ -43,7 +44,9 @@ import { inspectAll, readBusyWith } from '../../probes/container/busy.js';
 import { cutOffFromHost } from '../../probes/container/isolated.js';
 import { nameServersIn, parseResolver } from '../../probes/resolv-conf.js';
 import type { CapabilityFacts, InspectedHost } from '../contract.js';
-import { FIND_ENGINE_CONFIG, PID_FILE } from './engine-config.js';
+import { FIND_ENGINE_CONFIG } from './engine-config.js';
+import { ENGINE_HISTORY, engineHistory } from './engine-servers.js';
+import { outageFacts } from './outage-facts.js';
 import { onDnsPort, resolverImageFacts, resolversOn, usersOf } from './resolver-facts.js';
 
 /**
@@ -63,7 +66,8 @@ ${BUS_FUNCTIONS}file() {
 }
 ${FIND_ENGINE_CONFIG}
 printf '%s\\n' "$words" | section arg
-echo "engine-start=$(stat -c %Y ${PID_FILE} 2>/dev/null)"
+workdir=\${2%/*}
+${ENGINE_HISTORY}
 echo "config-path=$config"
 file config "$config"
 file opts ${DOCKER_OPTS_PATH}
@@ -312,8 +316,8 @@ fi`;
 async function readDns(inspection: InspectedHost): Promise<CapabilityFacts> {
   const { engine, node, facts, output, topology } = inspection;
   if (engine === undefined) return {};
-  const containers = await resolversOn(engine, topology.id);
-  if (node?.dns === undefined && facts.workdir.state?.dns === undefined && containers.length === 0) return {};
+  const resolvers = await resolversOn(engine, topology.id);
+  if (node?.dns === undefined && facts.workdir.state?.dns === undefined && resolvers.length === 0) return {};
   const names = sections((output.get('names') ?? []).join('\n'));
   const [{ inspected, ...found }, image] = await Promise.all([
     engineFacts(engine, node?.container.name),
@@ -321,16 +325,25 @@ async function readDns(inspection: InspectedHost): Promise<CapabilityFacts> {
   ]);
   const parsed = parseDns(names, found, facts.addresses);
   const inheriting = inspected.filter(({ HostConfig }) => !HostConfig.Dns?.length);
-  const cutOff = cutOffFromHost(inheriting, await engine.networks());
+  const networks = await engine.networks();
+  const cutOff = cutOffFromHost(inheriting, networks);
+  const ofOutage = await outageFacts(inspection, {
+    dns: parsed,
+    output: names,
+    containers: inspected,
+    networks,
+  });
+  // A resolver that cannot listen is in a restart loop, and would be found running in one plan and stopped in the next.
+  const address = bridgeIn(corefileIn(names));
+  const canListen = address === undefined || facts.addresses.some((one) => one.address === address);
+  const containers = resolvers.map((one) => ({ ...one, running: one.running && canListen }));
   const dns = {
     ...parsed,
-    surroundings: { ...parsed.surroundings, cutOff, onDnsPort: onDnsPort(inspected, parsed) },
+    surroundings: { ...parsed.surroundings, ...ofOutage, cutOff, onDnsPort: onDnsPort(inspected, parsed) },
   };
   if (containers.length === 0)
     return { dns: image ? { ...dns, resolver: { ...image, containers, users: [] } } : dns };
-  const engineStart = facts.workdir.state?.dns?.neverDefault
-    ? 0
-    : Number.parseInt(first(names, 'engine-start'), 10) * 1000;
+  const engineStart = facts.workdir.state?.dns?.neverDefault ? 0 : engineHistory(names).engineStart;
   const users = usersOf(inspected, dns, engineStart, topology.id).toSorted((a, b) =>
     a.name.localeCompare(b.name),
   );

@@ -3,6 +3,7 @@
 import { LOOKUP_SCRIPT, NO_TOOL } from '../../../shared/capabilities/dns/desired/lookup-script.js';
 import { RESOLVER_OWN_NAME } from '../../../shared/capabilities/dns/desired/resolver.js';
 import { RaftyardError } from '../../../shared/errors.js';
+import { RESTART_ADVICE } from '../../../shared/probes/dns-outage.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Action, StepContext } from '../../engine/apply/context.js';
 import type { StepResult } from '../../engine/apply/scheduler.js';
@@ -11,7 +12,7 @@ import { dockerError } from '../../host/docker/errors.js';
 
 /** Runs the agent's image on Docker's default bridge, and resolves a name there. @throws RaftyardError command-failed, docker-failed */
 export async function proveDns(action: Action<'dns-proof'>, context: StepContext): Promise<StepResult> {
-  const { image, name, server } = action;
+  const { image, name, server, restartDue } = action;
   const host = context.connection.host.name;
   const { code, output } = await runOneOff(context, `getent hosts ${name}`, {
     // A host's two lookups can run at the same time.
@@ -33,6 +34,12 @@ export async function proveDns(action: Action<'dns-proof'>, context: StepContext
   }
   context.output(`${output}\n`);
   if (code === 0) return 'done';
+  if (restartDue)
+    throw new RaftyardError(
+      'command-failed',
+      msg`a container on this host cannot resolve ${name} until Docker is restarted`,
+      { host, hint: RESTART_ADVICE },
+    );
   const asksConsul = server === undefined || name !== RESOLVER_OWN_NAME;
   throw new RaftyardError(
     'command-failed',

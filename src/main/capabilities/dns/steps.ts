@@ -175,9 +175,7 @@ export async function restoreDockerDns(
     now === null || (read.good && !holdsAny(read, ours))
       ? now
       : untouched && (before !== null || !existed)
-        ? existed
-          ? before
-          : null
+        ? before
         : edited(file, now.toString('utf8'), withoutEngineDns, path, connection.host.name)(ours);
   const changes = now !== null && (target === null || !target.equals(now));
   if (!changes && pending === null && marked.code !== 0) {

@@ -217,12 +217,17 @@ async function readCause({
   return visibleIn(causes)?.[0];
 }
 
-async function readContainerDns({ observer, signal, host }: Visit): Promise<HostSurvey['containerDns']> {
+async function readContainerDns({
+  observer,
+  signal,
+  host,
+  containers,
+}: Visit): Promise<HostSurvey['containerDns']> {
   const { topology, readsAsRoot } = observer.access;
   const [reader] = hooks(MAIN_PARTS, 'health').flatMap(({ containerDns }) => containerDns ?? []);
   if (host.unmanaged !== undefined || !reader?.isEnabled(topology)) return undefined;
   const read = await observer.on(host.name, signal, (connection) =>
-    reader.read(topology, connection, scriptRunner(connection, readsAsRoot)),
+    reader.read(topology, connection, scriptRunner(connection, readsAsRoot), containers),
   );
   return read.state === 'complete' ? read.value : unavailable(read.gap);
 }

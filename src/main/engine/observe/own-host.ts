@@ -32,7 +32,6 @@ export async function readBlockedServices(
       containers: await containersOn(connection),
       // The servers' RPC port is not meant for containers.
       services: (visibleIn(services) ?? []).filter((one) => one.name !== 'consul'),
-      withResolver: topology.firewall === 'open',
     }),
   );
   const blocked = second.state === 'complete' ? second.value : unavailable(second.gap);

@@ -1,4 +1,5 @@
 /** Rules about the DNS settings that containers get from their hosts. */
+import { outageHint, outageMessage } from '../../probes/dns-outage.js';
 import { visibleIn } from '../../reading.js';
 import { withRestartWarning } from '../../text/docker-restart.js';
 import { firstOf, msg, namesOr, offering, suggest } from '../../text/index.js';
@@ -39,14 +40,15 @@ export const CONTAINER_DNS_RULES: readonly Rule[] = [
   }),
   rule({
     subject,
-    codes: ['dns-short-names', 'resolver-unreachable', 'resolver-upstream'],
+    codes: ['dns-short-names', 'resolver-unreachable', 'resolver-upstream', 'container-dns-broken'],
     over: eachHost,
     needs: ({ containerDns }) => containerDns && { containerDns },
     acceptsPartial: true,
     check: (
-      { containerDns: { engineSearches, searching, cutOff, upstream, failingUpstream } },
+      { containerDns: { engineSearches, searching, cutOff, upstream, failingUpstream, outage } },
       { place, host },
     ) => [
+      outage && problem('container-dns-broken', place, outageMessage(host, outage), outageHint(outage)),
       engineSearches
         ? problem(
             'dns-short-names',

@@ -4,6 +4,7 @@ import { API_PORT } from '../../consul/ports.js';
 import { adoptionAdvice } from '../../plan/adopted/unfinished.js';
 import { clockOf, FREE_SPACE_THEN_START } from '../../plan/checks/vitals.js';
 import { ABANDON_HINT, FINISH_OR_ABANDON, hasUnreadList } from '../../plan/cluster/peer-lists.js';
+import { stopsResolver } from '../../probes/dns-outage.js';
 import { type Gap, visibleIn } from '../../reading.js';
 import { asAgent, type Message, msg, suggest } from '../../text/index.js';
 import { failureOf, NO_LOGIN } from '../evidence.js';
@@ -164,9 +165,11 @@ export const HOST_RULES = [
     subject: msg`resolvers`,
     codes: ['resolver-down', 'resolver-silent'],
     over: (cluster) =>
-      eachHost(cluster).flatMap(({ place, standalone = [] }) =>
-        standalone.map((found) => ({ place, found })),
-      ),
+      eachHost(cluster).flatMap(({ place, standalone = [], containerDns }) => {
+        const outage = containerDns && visibleIn(containerDns)?.outage;
+        // That outage is reported with its cause, and starting the resolver would not end it.
+        return outage && stopsResolver(outage) ? [] : standalone.map((found) => ({ place, found }));
+      }),
     needs: ({ found }) => ({ found }),
     check: ({ found }) => found,
   }),

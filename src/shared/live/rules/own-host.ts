@@ -16,6 +16,7 @@ export const OWN_HOST_RULE: Rule = rule({
   acceptsPartial: true,
   check: ({ blocked }, { place, host }) =>
     blocked.map((one) =>
+      // Only the reports of earlier releases have the resolver here.
       one.service === ''
         ? problem(
             'containers-blocked',

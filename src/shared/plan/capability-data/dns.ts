@@ -1,5 +1,6 @@
 /** How a host resolves names, as found by preflight, and the record of what Raftyard changed there. */
 import type { CompanionContainer, DesiredFile, UpstreamSource } from '../../desired/types.js';
+import type { DnsOutage, DockerBridge } from '../../probes/dns-outage.js';
 import type { EngineDns, EngineFile, OurEngineDns } from '../../shell/engine-file.js';
 import type { Text } from '../../text/message.js';
 import type { CompanionFacts, CompanionImageFacts } from './companion.js';
@@ -63,6 +64,15 @@ interface Surroundings {
   readonly loopbackNames?: readonly string[];
   /** The engine's file was changed without a restart, so the engine still runs with our earlier settings. */
   readonly engineOutdated?: boolean;
+  /** Raftyard has put its DNS server into the engine's file, and has not taken it out. */
+  readonly wasMadeDefault?: boolean;
+  /** The name servers that the running engine gives to containers, if it should give ours and something shows them. */
+  readonly engineServers?: readonly string[];
+  /** The addresses that the present resolver has had on the bridge, including its present one. */
+  readonly resolverAddresses?: readonly string[];
+  /** The engine's default bridge, if the host has no IPv4 address on it. */
+  readonly bareBridge?: DockerBridge;
+  readonly outage?: DnsOutage;
   /** The exported DNS script found the host busy, and left Docker's settings alone. */
   readonly exportOptedIn?: boolean;
   /** The present resolver answers names without a dot as services. */
@@ -188,6 +198,8 @@ export type ResolverAction =
       readonly name: string;
       /** The container's name server; absent if it gets the engine's. */
       readonly server?: string;
+      /** It fails unless someone has restarted the engine since the plan was made. */
+      readonly restartDue?: true;
     };
 
 export interface DnsNeed {
@@ -197,6 +209,8 @@ export interface DnsNeed {
   readonly engineUndo?: NonNullable<DnsHostState['engine']>;
   /** `engine` or `engineUndo` changes only the file. */
   readonly withoutRestart?: true;
+  /** The running engine does not give the bridge's address to containers, and the plan may not restart it. */
+  readonly restartDue?: true;
   /** Containers have to name the bridge's address as their DNS server. */
   readonly optIn?: true;
   /** The running engine keeps our settings, so the resolver and the rules stay too. */

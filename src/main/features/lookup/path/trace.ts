@@ -24,6 +24,7 @@ import { agentOfNode, readMachine } from '../../doctor/inspect/machine.js';
 import { type LookupOptions, lookUp } from '../resolve.js';
 import { withSafeAdvice } from '../safe-advice.js';
 import { readDnsAgent, readTarget } from './consul.js';
+import { withDnsOutage } from './dns-outage.js';
 import { containersOn, hostNamed } from './origins.js';
 import { withFirewallRules } from './own-host.js';
 import { beginEvidence, isSameMachine, surveyed, tryPaths } from './run.js';
@@ -144,7 +145,8 @@ async function trace(
             : next,
       };
     });
-    return tracedPath(from, await withFirewallRules(hops, connection, sender, tried.targets));
+    const explained = await withDnsOutage(hops, topology, connection, net.origin(from)?.container);
+    return tracedPath(from, await withFirewallRules(explained, connection, sender, tried.targets));
   });
 }
 

@@ -5,7 +5,7 @@ import { COMPANION_HOST_CONFIG } from '../../../desired/companion.js';
 import { CONFIG_LABEL } from '../../../desired/labels.js';
 import type { CompanionContainer, UpstreamSource } from '../../../desired/types.js';
 import { digestOf } from '../../../digest.js';
-import { endpoint, isIpAddress, parseImage, runReference } from '../../../values/index.js';
+import { endpoint, isIpAddress, isLoopback, parseImage, runReference } from '../../../values/index.js';
 import { INNER_ADDRESS } from '../document/inner-address.js';
 import { snippet } from './image-options.js';
 
@@ -62,6 +62,8 @@ export function resolverPaths(clusterId: string) {
 export interface CorefileSettings {
   /** The address of Docker's bridge; undefined while an agent still listens there. */
   readonly bridge: string | undefined;
+  /** The addresses that the bridge had before it moved. Docker or a container may still ask there. */
+  readonly formerBridges?: readonly string[];
   /** The addresses of the servers that answer when the host's own agent does not. */
   readonly servers: readonly string[];
   /** The DNS servers for names outside `.consul`. */
@@ -100,6 +102,8 @@ const SNIPPETS = [AGENT_FAILOVER, UPSTREAM_FAILOVER, UPSTREAM_TIMEOUT, PASS_TIME
 /** Precedes the upstream servers. The watchdog reads their source here, so that an apply changes both in one write. */
 export const SOURCE_COMMENT = '# upstream: ';
 
+const FORMER_COMMENT = '# former address: ';
+
 /** CoreDNS refuses a longer list. */
 export const MAX_UPSTREAM = 15;
 
@@ -111,6 +115,7 @@ const AS_SERVICE = '{1}.service.consul.';
  */
 export function corefile({
   bridge,
+  formerBridges = [],
   servers,
   upstream,
   shortNames,
@@ -150,6 +155,7 @@ export function corefile({
   ];
   return [
     '# The DNS server for the containers on this host. Written by Raftyard.',
+    ...formerBridges.map((former) => FORMER_COMMENT + former),
     ...SNIPPETS.flatMap(({ definition }) => definition),
     // The single label `consul` belongs to this zone.
     ...zone('consul', all, [...(shortNames ? asService : []), ...forward(agents, [AGENT_FAILOVER.use])]),
@@ -170,6 +176,21 @@ export const upstreamIn = (text: string): readonly string[] | undefined =>
   [...text.matchAll(/^ +forward \. (.*) \{$/gm)]
     .map(([, targets = '']) => targets.split(' '))
     .find((targets) => targets.every(isIpAddress));
+
+/** Returns the address at which containers ask a Corefile's resolver; undefined during a handover. */
+export const bridgeIn = (text: string): string | undefined =>
+  text
+    .split('\n')
+    .map((line) => line.trim().split(' '))
+    .find(
+      ([first = '', name]) => name === RESOLVER_OWN_NAME && isIpAddress(first) && !isLoopback(first),
+    )?.[0];
+
+export const formerBridgesIn = (text: string): string[] =>
+  text
+    .split('\n')
+    .flatMap((line) => (line.startsWith(FORMER_COMMENT) ? line.slice(FORMER_COMMENT.length) : []))
+    .filter(isIpAddress);
 
 /** Returns the source of a Corefile's upstream servers; undefined for that of an earlier release. */
 export const sourceIn = (text: string): UpstreamSource | undefined =>

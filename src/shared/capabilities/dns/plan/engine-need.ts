@@ -62,10 +62,20 @@ export const isDefault = (dns: DnsFacts): boolean =>
 export const optedInByExport = ({ dns, workdir, containers }: ReachableFacts): boolean =>
   dns?.surroundings?.exportOptedIn === true && workdir.state?.dns === undefined && containers.length > 0;
 
+/** A record without servers of ours is that of a file which named the bridge already. */
+const wasDefault = ({ dns, workdir }: ReachableFacts): boolean =>
+  dns?.surroundings?.wasMadeDefault === true || workdir.state?.dns?.engine?.dns.length === 0;
+
+/** Returns whether the running engine is known not to give containers the bridge's address, although it should. */
+export const lacksDefault = ({ bridge, surroundings }: DnsFacts): boolean =>
+  bridge !== undefined && surroundings?.engineServers?.includes(bridge.address) === false;
+
 /** Returns whether a host's containers have to name the bridge's address themselves. */
 export function optsIn(wanted: DesiredDns | undefined, facts: ReachableFacts): boolean {
   if (wanted?.at !== 'bridge' || facts.dns === undefined) return false;
   if (!wanted.containers) return true;
+  // A lost setting is no choice.
+  if (wasDefault(facts)) return false;
   const wasBusy =
     wanted.sparesBusyHost === true && (facts.workdir.state?.dns?.optIn === true || optedInByExport(facts));
   return !isDefault(facts.dns) && (wasBusy || busyWith(facts).length > 0);
@@ -114,11 +124,14 @@ export function engineChange(
     dns: lists.dns.filter((entry) => !base.dns.includes(entry)),
     search: lists.search.filter((entry) => !base.search.includes(entry)),
   };
-  const isDue = mustRestart || (dns.pending && busyWith(facts).length === 0);
+  const wasReplaced =
+    dns.surroundings?.wasMadeDefault === true && now.state === 'good' && !now.dns.includes(bridge.address);
+  const existed = wasReplaced || (recorded?.engine?.existed ?? now.state !== 'absent');
+  const isDue = mustRestart || ((dns.pending || lacksDefault(dns)) && busyWith(facts).length === 0);
   const good = same(now.dns, lists.dns) && same(now.search, lists.search) && !isDue;
   return {
     search: inherited,
-    record: { file, path: now.path, existed: recorded?.engine?.existed ?? now.state !== 'absent', ...ours },
+    record: { file, path: now.path, existed, ...ours },
     ...(good
       ? {}
       : {

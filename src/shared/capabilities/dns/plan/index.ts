@@ -10,6 +10,7 @@ import { containerIssues, optInNotes } from './container-notes.js';
 import { dnsBlockers, dnsNotes } from './issues.js';
 import { closesLast, dnsChanges, dnsNeed } from './need.js';
 import { addEarlySteps, addLateSteps } from './order.js';
+import { outageIssues } from './outage.js';
 import { ownHostIssues } from './own-host.js';
 import { resolverNotes } from './resolver-notes.js';
 import { addResolverRemoval } from './resolver-steps.js';
@@ -36,6 +37,7 @@ export const dnsPlan: PlanPart = {
     const need = dnsNeed(node, facts);
     return [
       ...dnsBlockers(node, facts, adopted),
+      ...outageIssues(node, facts, need),
       ...restartIssue(node, facts, need),
       ...dnsNotes(node, facts, need),
       ...containerIssues(node, facts, need),

@@ -8,6 +8,7 @@ import type { ListenerFacts, ReachableFacts } from '../../../plan/facts.js';
 import { existingContainer } from '../../../plan/host/compare.js';
 import type { IssueCode } from '../../../plan/issue-codes.js';
 import type { PlanIssue } from '../../../plan/types.js';
+import { outageHint, outageMessage } from '../../../probes/dns-outage.js';
 import { withRestartWarning } from '../../../text/docker-restart.js';
 import { keepCase, type Message, msg, offering } from '../../../text/index.js';
 import { isLoopback } from '../../../values/index.js';
@@ -140,7 +141,11 @@ function engineIssues(wanted: DesiredDns, facts: ReachableFacts, dns: DnsFacts, 
     );
     return;
   }
-  if (dns.bridge === undefined)
+  const bare = dns.surroundings?.bareBridge;
+  if (bare !== undefined) {
+    const lost = { cause: 'address-lost', bridge: bare } as const;
+    block('dns-address-lost', outageMessage(facts.host, lost), outageHint(lost));
+  } else if (dns.bridge === undefined)
     block(
       'dns-no-bridge',
       msg`Docker has no default bridge with an IPv4 address for containers to reach Consul on`,

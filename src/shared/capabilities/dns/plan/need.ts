@@ -8,7 +8,14 @@ import { busyWith } from '../../../plan/host/engine-restart.js';
 import { defined } from '../../../values/defined.js';
 import { resolverFile } from '../desired/index.js';
 import { HOST_ENDPOINT } from '../desired/resolver.js';
-import { engineChange, engineUndoOf, isDefault, optedInByExport, optsIn } from './engine-need.js';
+import {
+  engineChange,
+  engineUndoOf,
+  isDefault,
+  lacksDefault,
+  optedInByExport,
+  optsIn,
+} from './engine-need.js';
 import { recordsOf } from './records.js';
 import { hasResolver, keepsResolverFor, resolverChange } from './resolver-need.js';
 import { rulesOf } from './rules.js';
@@ -69,13 +76,15 @@ function additions(node: DesiredNode, facts: ReachableFacts, dns: DnsFacts, undo
   const resolver = resolverChange(node, facts, undoesResolved || resolved.need !== undefined);
   const engine = engineChange(wanted, facts, dns, servers, resolver.handover !== undefined);
   const optIn = optsIn(wanted, facts);
+  const isBusy = busyWith(facts).length > 0;
   const check = (engine.need ?? resolved.need) && endpointOf(wanted, dns);
   return {
     need: {
       ...resolver,
       ...watchdogChange(node, facts),
       ...(optIn && { optIn }),
-      ...(engine.need && busyWith(facts).length > 0 && { withoutRestart: true }),
+      ...(engine.need && isBusy && { withoutRestart: true }),
+      ...(isBusy && lacksDefault(dns) && { restartDue: true }),
       ...defined({ engine: engine.need, resolved: resolved.need, check }),
     },
     state: {

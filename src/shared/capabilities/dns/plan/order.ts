@@ -129,15 +129,17 @@ function addProofs(builder: PlanBuilder, draft: Draft, works: readonly NodeWork[
   let clients = 0;
   for (const work of works) {
     const { node, facts } = work;
-    const { engine, resolver, optIn } = needOf(work);
+    const { engine, resolver, optIn, restartDue, rules } = needOf(work);
     const marker = failedCheckPath(node.workdir, 'dns-proof');
     const failedBefore = fileAt(facts, marker) !== undefined;
     const isNew = engine !== undefined || (resolver !== undefined && resolver.cause !== 'settings');
-    if (node.dns?.resolver === undefined || !(isNew || failedBefore)) continue;
-    if (!failedBefore && node.role === 'client' && isLarge(draft.topology) && ++clients > SAMPLED_CLIENTS)
+    const isRepair = restartDue || (resolver === undefined && (rules?.open.length ?? 0) > 0);
+    if (node.dns?.resolver === undefined || !(isNew || isRepair || failedBefore)) continue;
+    const mayBeSampled = !failedBefore && !restartDue;
+    if (mayBeSampled && node.role === 'client' && isLarge(draft.topology) && ++clients > SAMPLED_CLIENTS)
       continue;
     const server = optIn ? facts.dns?.bridge?.address : undefined;
-    const proof = addProof(builder.lane(node), { name: CONSUL_NAME, server }, order);
+    const proof = addProof(builder.lane(node), { name: CONSUL_NAME, server, restartDue }, order);
     if (failedBefore)
       builder.add(
         node.host,

@@ -39,7 +39,7 @@ export function resolverChange(
   if (wanted === undefined || bridge === undefined) return {};
   const paths = resolverPaths(node.clusterId);
   const { upstream, source } = chooseUpstream(node.dns, facts);
-  const { resolved, resolvers = [] } = facts.dns ?? {};
+  const { resolved, resolvers = [], surroundings } = facts.dns ?? {};
   // With our earlier file, systemd-resolved would send the forwarded names back.
   const waitsForStub =
     changesResolved &&
@@ -47,7 +47,12 @@ export function resolverChange(
     resolved.sha256 !== sha256Hex(resolverFile(HOST_ENDPOINT.address, HOST_ENDPOINT.port)) &&
     upstream.some(isLoopback) &&
     resolvers.length > 0;
-  const settings = { ...wanted, ...(waitsForStub ? { upstream: resolvers } : { upstream, source }) };
+  const formerBridges = (surroundings?.resolverAddresses ?? []).filter((one) => one !== bridge);
+  const settings = {
+    ...wanted,
+    formerBridges,
+    ...(waitsForStub ? { upstream: resolvers } : { upstream, source }),
+  };
   const complete = corefile({ ...settings, bridge });
   const agentFile = node.files.find(({ path }) => path.endsWith('/raftyard.json'));
   const handover =
@@ -86,7 +91,7 @@ export function resolverChange(
       ? {}
       : { resolver: { cause, corefile: toWrite(text), lacksImage: lacksImage && cause !== 'settings' } }),
     ...(handover === undefined ? {} : { handover }),
-    ...(waitsForStub && { finalCorefile: toWrite(corefile({ ...wanted, upstream, source, bridge })) }),
+    ...(waitsForStub && { finalCorefile: toWrite(corefile({ ...settings, upstream, source, bridge })) }),
   };
 }
 

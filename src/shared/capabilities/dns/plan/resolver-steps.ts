@@ -10,6 +10,7 @@ import type { Step } from '../../../plan/types.js';
 import { commandLine } from '../../../shell/quote.js';
 import { makeParent, shownWrite } from '../../../shell/write-file.js';
 import { type Message, msg } from '../../../text/index.js';
+import { defined } from '../../../values/defined.js';
 import { resolverName, resolverPaths } from '../desired/resolver.js';
 import { watchdogRemovalCommands } from './watchdog.js';
 
@@ -109,7 +110,11 @@ export function addResolverRemoval(lane: Lane, handsBack: boolean, needs: readon
  */
 export function addProof(
   lane: Lane,
-  { name, server }: { readonly name: string; readonly server: string | undefined },
+  {
+    name,
+    server,
+    restartDue,
+  }: { readonly name: string; readonly server: string | undefined; readonly restartDue?: true | undefined },
   order: Order,
 ): string {
   const { host, node, container } = lane.node;
@@ -117,7 +122,7 @@ export function addProof(
   const option = server === undefined ? [] : ['--dns', server];
   return lane.builder.add(
     host,
-    { kind: 'dns-proof', image, name, ...(server === undefined ? {} : { server }) },
+    { kind: 'dns-proof', image, name, ...defined({ server, restartDue }) },
     {
       title:
         name === CONSUL_NAME
