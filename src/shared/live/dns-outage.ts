@@ -17,8 +17,7 @@ export const dnsOutage = schemaOf<DnsOutage>()(
       cause: z.literal('firewall'),
       address: name,
       networks: names,
-      firewall: name.exactOptional(),
-      isManaged: flag,
+      managed: name.exactOptional(),
     }),
   ]),
 );

@@ -31,13 +31,12 @@ export type DnsOutage =
       readonly to: string;
       readonly containers: readonly string[];
     }
-  /** `firewall` is absent if Raftyard knows none there. `isManaged`: an apply adds its missing rules. */
   | {
       readonly cause: 'firewall';
       readonly address: string;
       readonly networks: readonly string[];
-      readonly firewall?: string;
-      readonly isManaged: boolean;
+      /** The active firewall, if an apply adds the rules that it lacks. */
+      readonly managed?: string;
     };
 
 /** What lies between the containers of a host and its resolver, except for the firewall. */
@@ -112,7 +111,7 @@ export function outageMessage(host: string, outage: DnsOutage): Message {
     case 'former-address':
       return msg`some containers on ${host} (${firstOf(outage.containers)}) cannot reach the resolver, because they ask ${outage.from}, and Docker’s bridge has moved to ${outage.to}`;
     case 'firewall':
-      return msg`containers on ${host} cannot reach the resolver, because ${outage.firewall ?? msg`a firewall rule`} blocks their queries to ${outage.address} from these networks: ${firstOf(outage.networks)}`;
+      return msg`containers on ${host} cannot reach the resolver, because a firewall rule blocks their queries to ${outage.address} from these networks: ${firstOf(outage.networks)}`;
   }
 }
 
@@ -143,8 +142,8 @@ export function outageHint(outage: DnsOutage): Message {
     case 'former-address':
       return recreateAdvice(outage.to);
     case 'firewall':
-      return outage.isManaged
-        ? msg`Apply the document to add the resolver’s firewall rules${suggest('apply')}. If they are there already, remove the rule that blocks port 53 of ${outage.address} before them.`
+      return outage.managed !== undefined
+        ? msg`Apply the document to add the resolver’s rules to ${outage.managed}${suggest('apply')}. If that changes nothing, remove the rule that blocks port 53 of ${outage.address}.`
         : msg`In the host’s firewall, allow UDP and TCP from Docker’s networks to port 53 of ${outage.address}.`;
   }
 }

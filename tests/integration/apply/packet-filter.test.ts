@@ -305,7 +305,13 @@ more.describe('a resolver behind iptables, nftables and ufw', { timeout: 600_000
 
   it('names a bridge that got its own name later, and removes all of its rules on destroy', async () => {
     await at(2, onBridge('late'));
-    expect.soft(await blocked()).toContain(`ufw keeps some containers on ${host(2)} from the resolver`);
+    expect.soft((await statusOf(document)).problems).toContainEqual(
+      expect.objectContaining({
+        code: 'container-dns-broken',
+        host: host(2),
+        message: expect.stringMatching(/firewall rule blocks .*: late$/),
+      }),
+    );
     await onAll((index) => at(index, 'docker rm -f shop named later late || true'));
     expect((await destroyAll(document)).failed).toEqual([]);
     for (const rules of await onAll((index) =>

@@ -62,13 +62,12 @@ async function causeOfSilence(
   if (bridge !== undefined) return { cause: 'address-lost', bridge };
   const filtering = visibleIn(await attempt(readFiltering(connection, run)));
   const { kind = 'none', active = false } = (filtering && visibleIn(filtering)?.firewall) ?? {};
-  const isKnown = active && isOpenable(kind);
+  const isManaged = active && isOpenable(kind) && topology.firewall === 'open';
   return {
     cause: 'firewall',
     address,
     networks: blocked.map(({ Name }) => Name).sort(),
-    ...(isKnown && { firewall: kind }),
-    isManaged: isKnown && topology.firewall === 'open',
+    ...(isManaged && { managed: kind }),
   };
 }
 
