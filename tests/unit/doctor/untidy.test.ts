@@ -19,6 +19,9 @@ const DOWN: Readonly<Record<string, readonly Mute[]>> = {
   u10: [{ datacenter: 'dc1', service: 'stock-sidecar-proxy', state: 'down' }],
 };
 
+/** While these were recorded, the reading of a log and a request to an agent timed out. */
+const PARTLY_READ = ['u07-patroni-roles/host', 'u09-vault-storage/host'];
+
 it.each(Object.keys(REPORTS))(
   'finds no fault but dead names in %s, and names all its risks in five lines',
   (name) => {
@@ -40,7 +43,11 @@ it.each(Object.keys(REPORTS))(
       Boolean,
     );
     expect(headline).toContain(
-      name.endsWith('/address') ? ': no fault is visible through the API' : ': healthy',
+      PARTLY_READ.includes(name)
+        ? ': health unknown'
+        : name.endsWith('/address')
+          ? ': no fault is visible through the API'
+          : ': healthy',
     );
     expect(notes.join()).not.toContain('could not start');
     expect(notes.length).toBeLessThanOrEqual(5);
