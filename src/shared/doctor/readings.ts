@@ -65,7 +65,6 @@ export function uncheckedIn(c: Case, declared: ReadonlySet<string>): LiveProblem
         { datacenter: '', host },
         copyOf(msg`${host}: ${gapOf(facts)?.reason ?? msg`no agent was found`}`, {
           isUnreadable: facts.state !== 'complete',
-          mayHideFault: facts.state !== 'complete',
         }),
       ),
     ),

@@ -265,13 +265,14 @@ export function pathsGaps(c: Case): Skipped[] {
         subjects.length > 4
           ? msg`${subjects.slice(0, 3).join(', ')} and ${subjects.length - 3} more`
           : msg`${subjects}`;
-      // Addresses outside the hosts are left alone on purpose.
+      // The other hops are left alone on purpose, or belong to a host that has a gap of its own.
+      const showsFaults = message === NOT_TRIED || group[0].hop.kind === 'catalog';
       const hint = message === OUTSIDE && {
         hint: msg`To try another address, use raftyard lookup NAME --from HOST.`,
       };
       return skipped({ cause: 'no-access', reason: message, ...hint }, undefined, shown).map((one) => ({
         ...one,
-        showsFaults: message !== OUTSIDE,
+        showsFaults,
       }));
     }),
   ];

@@ -1,4 +1,5 @@
 /** Compares the diagnoses before and after a repair. Pure. */
+import { mayHideFault } from '../../live/rules/gaps.js';
 import type { DoctorResult } from '../result.js';
 import type { Finding } from '../types.js';
 
@@ -36,6 +37,8 @@ export function outcomeOf(
   // The hosts of lost servers stay unreachable after a recovery, and hide nothing new. Nor does a login that lacks root.
   const faults = after.findings.filter(({ severity }) => severity === 'fault');
   const isAsBefore =
-    faults.every(({ code }) => code === 'host-unreachable') && newFaults(before, after).length === 0;
+    (faults.length > 0 || after.unchecked.some(mayHideFault)) &&
+    faults.every(({ code }) => code === 'host-unreachable') &&
+    newFaults(before, after).length === 0;
   return remains || isHidden || (after.health === 'unknown' && !isAsBefore) ? 'remains' : 'repaired';
 }

@@ -7,7 +7,7 @@ import { english, msg, namesOr, suggest } from '../../text/index.js';
 import { copyOf, type Message } from '../../text/message.js';
 import { problem, SEVERITY } from '../problems.js';
 import type { LiveProblem } from '../types.js';
-import type { Cluster, Skipped } from './rule.js';
+import { type Cluster, nodesByHost, type Skipped } from './rule.js';
 
 /** Returns the problem of a gap that leaves health unknown; undefined for any other. */
 function unknownHealth(
@@ -59,15 +59,26 @@ export interface GapMessage extends Message {
 /** What Consul cannot report, or Raftyard does not ask for, has not failed. */
 const FAILURES: readonly Gap['cause'][] = ['failed', 'denied', 'filtered', 'no-access'];
 
-const couldShowFault = ({ codes, showsFaults, gap }: Skipped): boolean =>
-  FAILURES.includes(gap.cause) && (showsFaults ?? codes.some((code) => SEVERITY[code] === 'error'));
+/** Such a node is a fault of its own, or one that was accepted, so nothing is expected of it or its host. */
+function isOfAbsentNode({ node, host = '' }: Skipped['place'], cluster: Cluster): boolean {
+  const found =
+    node === undefined
+      ? nodesByHost(cluster).get(host)?.node
+      : cluster.datacenters.flatMap(({ nodes }) => nodes).find(({ name }) => name === node);
+  return found?.status === 'left' || found?.status === 'failed' || found?.status === 'missing';
+}
+
+const couldShowFault = ({ codes, showsFaults, gap, place }: Skipped, cluster: Cluster): boolean =>
+  FAILURES.includes(gap.cause) &&
+  (showsFaults ?? codes.some((code) => SEVERITY[code] === 'error')) &&
+  !isOfAbsentNode(place, cluster);
 
 /** Returns whether a note on what was not checked leaves health unknown. */
 export const mayHideFault = ({ message }: LiveProblem): boolean =>
   (message as GapMessage).mayHideFault === true;
 
 /** Returns one note for the rules that were skipped for the same reason. */
-function noteOn(group: readonly [Skipped, ...Skipped[]]): LiveProblem {
+function noteOn(group: readonly [Skipped, ...Skipped[]], cluster: Cluster): LiveProblem {
   const [{ gap, place }] = group;
   const subjects = firstOfEach(
     group.flatMap(({ subject }) => subject),
@@ -84,7 +95,10 @@ function noteOn(group: readonly [Skipped, ...Skipped[]]): LiveProblem {
   return problem(
     'unchecked',
     { datacenter: place.datacenter },
-    copyOf(msg`${what}: ${gap.reason}`, { isUnreadable, mayHideFault: group.some(couldShowFault) }),
+    copyOf(msg`${what}: ${gap.reason}`, {
+      isUnreadable,
+      mayHideFault: group.some((one) => couldShowFault(one, cluster)),
+    }),
     gap.cause === 'no-access' ? gap.hint : undefined,
   );
 }
@@ -105,6 +119,6 @@ export function gapProblems(skipped: readonly Skipped[], cluster: Cluster): Live
       judged.flatMap(({ error }) => error ?? []),
       ({ message }) => english(message),
     ),
-    ...[...groupBy(others, ({ gap }) => english(gap.reason)).values()].map(noteOn),
+    ...[...groupBy(others, ({ gap }) => english(gap.reason)).values()].map((group) => noteOn(group, cluster)),
   ];
 }
