@@ -213,8 +213,10 @@ it.each<[string, Partial<Host>]>([
   });
 });
 
-it('finds a replaced file without root', async () => {
-  expect((await watching({ inFile: [], given: LAN, hasRoot: false })()).isHealthy).toBe(false);
+it('finds a replaced file without root, with the same gap as after its repair', async () => {
+  const after = await watching({ hasRoot: false })();
+  const { said } = await watching({ inFile: [], given: LAN, hasRoot: false })();
+  expect(said).toEqual([expect.stringContaining('was replaced'), ...after.said]);
 });
 
 it.each<[string, Partial<Host>, string[]]>([

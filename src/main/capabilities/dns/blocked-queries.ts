@@ -22,7 +22,8 @@ interface Trial {
   readonly isDefault: boolean;
   readonly containers: readonly Docker.ContainerInfo[];
   readonly networks: readonly Network[];
-  resolverAnswers(): Promise<boolean>;
+  /** Returns whether nothing else explains a lost query, such as a resolver that is down. */
+  isUnexplained(): Promise<boolean>;
 }
 
 /** A container's options never change, so a watch inspects one that cannot serve as a sender only once. */
@@ -62,7 +63,7 @@ async function sendersAmong(connection: HostConnection, { address, isDefault, co
 }
 
 /**
- * Returns the networks from which the resolver does not answer twice, although it works in between.
+ * Returns the networks from which the resolver does not answer twice, without another reason.
  * @throws Docker's errors, and those of the connection
  */
 export async function readBlockedNetworks(
@@ -83,7 +84,7 @@ export async function readBlockedNetworks(
   };
   const { tested, failed } = await askFrom([...pids.keys()]);
   if (tested.length === 0) return UNTESTED;
-  if (failed.length === 0 || !(await trial.resolverAnswers())) return complete([]);
+  if (failed.length === 0 || !(await trial.isUnexplained())) return complete([]);
   const ids = (await askFrom(failed)).failed.flatMap((bridges) => bridges.split(','));
   return complete(trial.networks.filter(({ Id }) => ids.includes(Id)));
 }

@@ -3,7 +3,7 @@ import type Docker from 'dockerode';
 import { RESOLVER_LABEL } from '../../../shared/capabilities/dns/desired/resolver.js';
 import { oncePer } from '../../../shared/memo.js';
 import { type DnsOutage, type DnsPath, outageOn } from '../../../shared/probes/dns-outage.js';
-import { complete, gapOf, type Listed, partial, visibleIn } from '../../../shared/reading.js';
+import { complete, type Gap, gapOf, type Listed, partial, visibleIn } from '../../../shared/reading.js';
 import { isOpenable } from '../../../shared/shell/firewall.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -21,6 +21,13 @@ import { resolverStateOf } from './resolver-state.js';
 import type { DnsSettings } from './settings.js';
 
 const DOCKER_MS = 10_000;
+
+/** Raftyard's own restart of Docker stops the containers, and writes the file before Docker reads it. */
+const RESTARTING: Gap = { cause: 'pending', reason: msg`Raftyard is restarting Docker` };
+const NO_WITNESS: Gap = {
+  cause: 'unsupported',
+  reason: msg`Docker’s file has changed since Docker started, and no container shows which name servers it gives`,
+};
 
 type Inspected = Docker.ContainerInspectInfo;
 
@@ -79,9 +86,8 @@ async function causeOfSilence(
 export async function readOutage(host: HostWithResolver): Promise<Listed<DnsOutage | undefined>> {
   const { topology, connection, run, settings, networks, containers } = host;
   const { address, formerAddresses, hostAddresses, defaults: inFile, engineFile: path } = settings;
-  // Raftyard's own restart of Docker stops the containers, and writes the file before Docker reads it.
-  if (topology.dns?.resolver !== true || address === undefined || settings.isRestarting)
-    return complete(undefined);
+  if (topology.dns?.resolver !== true || address === undefined) return complete(undefined);
+  if (settings.isRestarting) return partial(undefined, RESTARTING);
   const workloads = oncePer(readWorkloads);
   const running = async () => visibleIn((await workloads(connection)).containers) ?? [];
   const mustBeDefault = topology.dns.containers && settings.wasMadeDefault;
@@ -103,21 +109,21 @@ export async function readOutage(host: HostWithResolver): Promise<Listed<DnsOuta
     engine: isDefault ? { path, inFile, given } : undefined,
     optedIn: needsOptions ? optedInAmong(await running()) : [],
   });
-  if (outage !== undefined) return complete(outage);
+  // A watch takes an outage for resolved only if no new gap can hide it, so a missing root has to show during the outage too.
+  if (outage !== undefined && connection.user === 'root') return complete(outage);
   const blocked = await readBlockedNetworks(connection, run, {
     address,
     isDefault,
     containers,
     networks,
-    resolverAnswers: async () => (await resolverStateOf(topology.id, connection)).state === 'answering',
+    isUnexplained: async () =>
+      outage === undefined && (await resolverStateOf(topology.id, connection)).state === 'answering',
   });
   const silent = visibleIn(blocked) ?? [];
-  if (silent.length > 0) return complete(await causeOfSilence(host, address, silent));
-  const gap = gapOf(blocked) ?? (needsOptions ? gapOf((await workloads(connection)).containers) : undefined);
-  if (gap !== undefined) return partial(undefined, gap);
-  if (!mustBeDefault || given !== undefined) return complete(undefined);
-  return partial(undefined, {
-    cause: 'unsupported',
-    reason: msg`Docker’s file has changed since Docker started, and no container shows which name servers it gives`,
-  });
+  const found = silent.length > 0 ? await causeOfSilence(host, address, silent) : outage;
+  const gap =
+    gapOf(blocked) ??
+    (needsOptions ? gapOf((await workloads(connection)).containers) : undefined) ??
+    (mustBeDefault && given === undefined ? NO_WITNESS : undefined);
+  return gap === undefined ? complete(found) : partial(found, gap);
 }

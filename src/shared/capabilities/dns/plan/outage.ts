@@ -31,7 +31,7 @@ export function outageIssues(
       severity: outage === undefined && need.resolver !== undefined ? 'confirm' : 'warning',
       code: 'dns-restart-due',
       host,
-      message: msg`Docker on ${host} still needs a restart, which this plan does not include, because the host is busy. Until then, its containers are not given the DNS server ${dns.bridge.address}`,
+      message: msg`Docker on ${host} still needs a restart, which an apply leaves out because the host is busy. Until then, its containers are not given the DNS server ${dns.bridge.address}`,
       hint: RESTART_ADVICE,
     });
   return issues;
