@@ -6,7 +6,7 @@ import type { Gap } from '../../reading.js';
 import { english, msg, namesOr, suggest } from '../../text/index.js';
 import { copyOf, type Message } from '../../text/message.js';
 import { problem, SEVERITY } from '../problems.js';
-import type { LiveProblem } from '../types.js';
+import type { LiveProblem, LiveProblemCode } from '../types.js';
 import { type Cluster, nodesByHost, type Skipped } from './rule.js';
 
 /** Returns the problem of a gap that leaves health unknown; undefined for any other. */
@@ -65,13 +65,16 @@ function isOfAbsentNode({ node, host = '' }: Skipped['place'], cluster: Cluster)
     node === undefined
       ? nodesByHost(cluster).get(host)?.node
       : cluster.datacenters.flatMap(({ nodes }) => nodes).find(({ name }) => name === node);
-  return found?.status === 'left' || found?.status === 'failed' || found?.status === 'missing';
+  return found !== undefined && found.status !== 'alive';
 }
 
+/** Its rule joins the readings of all agents, including absent ones. An unread agent that is alive also has gaps of its own. */
+const OF_ALL_AGENTS: LiveProblemCode = 'dns-token-rejected';
+
+const isFault = (code: LiveProblemCode): boolean => SEVERITY[code] === 'error' && code !== OF_ALL_AGENTS;
+
 const couldShowFault = ({ codes, showsFaults, gap, place }: Skipped, cluster: Cluster): boolean =>
-  FAILURES.includes(gap.cause) &&
-  (showsFaults ?? codes.some((code) => SEVERITY[code] === 'error')) &&
-  !isOfAbsentNode(place, cluster);
+  FAILURES.includes(gap.cause) && (showsFaults ?? codes.some(isFault)) && !isOfAbsentNode(place, cluster);
 
 /** Returns whether a note on what was not checked leaves health unknown. */
 export const mayHideFault = ({ message }: LiveProblem): boolean =>
