@@ -2,11 +2,12 @@
 
 import { groupBy } from '../../group-by.js';
 import { UNLOCK_OR_HOSTS } from '../../plan/security/lost.js';
+import type { Gap } from '../../reading.js';
 import { english, msg, namesOr, suggest } from '../../text/index.js';
 import { copyOf, type Message } from '../../text/message.js';
-import { problem } from '../problems.js';
-import type { LiveProblem } from '../types.js';
-import type { Cluster, Skipped } from './rule.js';
+import { problem, SEVERITY } from '../problems.js';
+import type { LiveProblem, LiveProblemCode } from '../types.js';
+import { type Cluster, nodesByHost, type Skipped } from './rule.js';
 
 /** Returns the problem of a gap that leaves health unknown; undefined for any other. */
 function unknownHealth(
@@ -51,10 +52,36 @@ const firstOfEach = <T>(items: readonly T[], key: (item: T) => string): T[] =>
 export interface GapMessage extends Message {
   /** The reading was attempted and failed, as opposed to one that this Consul or this access does not offer. */
   readonly isUnreadable?: boolean;
+  /** The reading could have shown a fault, and better access or another attempt could get it. */
+  readonly mayHideFault?: boolean;
 }
 
+/** What Consul cannot report, or Raftyard does not ask for, has not failed. */
+const FAILURES: readonly Gap['cause'][] = ['failed', 'denied', 'filtered', 'no-access'];
+
+/** Such a node is a fault of its own, or one that was accepted, so nothing is expected of it or its host. */
+function isOfAbsentNode({ node, host = '' }: Skipped['place'], cluster: Cluster): boolean {
+  const found =
+    node === undefined
+      ? nodesByHost(cluster).get(host)?.node
+      : cluster.datacenters.flatMap(({ nodes }) => nodes).find(({ name }) => name === node);
+  return found !== undefined && found.status !== 'alive';
+}
+
+/** Its rule joins the readings of all agents, including absent ones. An unread agent that is alive also has gaps of its own. */
+const OF_ALL_AGENTS: LiveProblemCode = 'dns-token-rejected';
+
+const isFault = (code: LiveProblemCode): boolean => SEVERITY[code] === 'error' && code !== OF_ALL_AGENTS;
+
+const couldShowFault = ({ codes, showsFaults, gap, place }: Skipped, cluster: Cluster): boolean =>
+  FAILURES.includes(gap.cause) && (showsFaults ?? codes.some(isFault)) && !isOfAbsentNode(place, cluster);
+
+/** Returns whether a note on what was not checked leaves health unknown. */
+export const mayHideFault = ({ message }: LiveProblem): boolean =>
+  (message as GapMessage).mayHideFault === true;
+
 /** Returns one note for the rules that were skipped for the same reason. */
-function noteOn(group: readonly [Skipped, ...Skipped[]]): LiveProblem {
+function noteOn(group: readonly [Skipped, ...Skipped[]], cluster: Cluster): LiveProblem {
   const [{ gap, place }] = group;
   const subjects = firstOfEach(
     group.flatMap(({ subject }) => subject),
@@ -71,7 +98,10 @@ function noteOn(group: readonly [Skipped, ...Skipped[]]): LiveProblem {
   return problem(
     'unchecked',
     { datacenter: place.datacenter },
-    copyOf(msg`${what}: ${gap.reason}`, { isUnreadable }),
+    copyOf(msg`${what}: ${gap.reason}`, {
+      isUnreadable,
+      mayHideFault: group.some((one) => couldShowFault(one, cluster)),
+    }),
     gap.cause === 'no-access' ? gap.hint : undefined,
   );
 }
@@ -92,6 +122,6 @@ export function gapProblems(skipped: readonly Skipped[], cluster: Cluster): Live
       judged.flatMap(({ error }) => error ?? []),
       ({ message }) => english(message),
     ),
-    ...[...groupBy(others, ({ gap }) => english(gap.reason)).values()].map(noteOn),
+    ...[...groupBy(others, ({ gap }) => english(gap.reason)).values()].map((group) => noteOn(group, cluster)),
   ];
 }
