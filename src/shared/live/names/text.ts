@@ -50,7 +50,7 @@ export function verdictText(verdict: NameVerdict, several: boolean): Message {
   if (state === 'excused') return excuseText(verdict, several);
   if (state === 'down')
     return isReaped(verdict)
-      ? msg`${subject} is down: its last instance failed, and then left the catalog`
+      ? msg`${subject} is down: its last instance failed or lost its host, and then left the catalog`
       : msg`${subject} is down: it has no healthy instance`;
   if (hasNonePassing(verdict))
     return msg`${subject} is degraded: DNS answers, but lookups with ?passing find nothing, because its checks warn`;
