@@ -10,6 +10,7 @@ import type { LiveEvent, LiveProblem } from '../types.js';
 import { containersIn, troubledIn } from './index.js';
 import { serviceKey } from './key.js';
 import { fatesOf, isOutdated } from './recovery.js';
+import { type InstancePlace, isNodeDown, placesIn, SHUTDOWN_MS } from './shutdowns.js';
 import type { AbsentInstance } from './types.js';
 import { type Candidate, type JudgedName, judgeNames, nameTags } from './verdict.js';
 
@@ -28,12 +29,21 @@ interface Outage {
   readonly atFault: readonly Candidate[];
   /** Its instances are containers. The registrar removes those, and restores what Consul reaps. */
   readonly ofContainers: boolean;
+  /** The catalog has no instance, and only this memory keeps the name down. */
   readonly isReaped?: true;
 }
 
 interface Known extends Name {
   readonly state: JudgedName['state'];
   readonly outage?: Outage;
+  /** Where its instances were last seen. Only a service's own name has them. */
+  readonly places?: readonly InstancePlace[] | undefined;
+}
+
+/** A name that has left the catalog, and whose host may yet go down. */
+interface Vanished {
+  readonly name: Known;
+  readonly at: number;
 }
 
 const keyOf = (name: Name): string => JSON.stringify([serviceKey(name), name.tag]);
@@ -75,7 +85,23 @@ function currentNames(
       };
     }),
   );
-  return new Map([...up, ...judged].map((name) => [keyOf(name), name]));
+  const places = placesIn(evidence, seen);
+  const placed = (name: Known): Known =>
+    name.tag === undefined ? { ...name, places: places.get(name.service.toLowerCase()) } : name;
+  return new Map([...up, ...judged].map((name) => [keyOf(name), placed(name)]));
+}
+
+/** Returns the outage of a vanished name if a node on which it ran is down. */
+function lostWithHost(
+  { name, at }: Vanished,
+  evidence: Evidence,
+  seen: DatacenterEvidence,
+): Known | undefined {
+  const atFault = (name.places ?? [])
+    .filter(({ node }) => isNodeDown(evidence, seen, node))
+    .map((place): Candidate => ({ ...place, tags: [], standing: 'reaped' }));
+  if (atFault.length === 0) return undefined;
+  return { ...name, state: 'down', outage: { since: at, atFault, ofContainers: false, isReaped: true } };
 }
 
 /** Checks and instances are read apart, so an instance that is being removed can seem to have no check, and thus to pass. */
@@ -104,7 +130,11 @@ export class NameMemory {
   readonly #awaited = new Map<string, Name>();
   readonly #datacenters = new Map<
     string,
-    { readonly at: number; readonly names: ReadonlyMap<string, Known> }
+    {
+      readonly at: number;
+      readonly names: ReadonlyMap<string, Known>;
+      readonly vanished: readonly Vanished[];
+    }
   >();
   readonly #hosts = new Map<string, HostSurvey>();
   /** When each name that was down began to look healthy without its checks. */
@@ -226,7 +256,7 @@ export class NameMemory {
     const before = this.#datacenters.get(seen.name);
     const names = currentNames(evidence, seen, before?.at ?? 0);
     if (names === undefined) return [];
-    const gone: Name[] = [];
+    const gone: Known[] = [];
     // The mute of a service covers its tags only if it has gone as a whole. Its own name comes before theirs.
     const isMuted = ({ outage, ...known }: Known): boolean => {
       const { mutes = [] } = evidence;
@@ -241,11 +271,21 @@ export class NameMemory {
       const kept = current
         ? this.#continued(old, current, seen, now)
         : this.#missing(old, evidence, seen, now);
-      if (kept !== undefined && (current || !isMuted(old))) names.set(key, kept);
+      // An instance's checks can go a moment before it does.
+      if (kept !== undefined && (current || !isMuted(old)))
+        names.set(key, { ...kept, places: kept.places ?? old.places });
       else if (!old.outage?.isReaped) gone.push(old);
     }
-    this.#datacenters.set(seen.name, { at: now, names });
-    return gone;
+    const vanished: Vanished[] = [];
+    for (const one of [...(before?.vanished ?? []), ...gone.map((name) => ({ name, at: now }))]) {
+      if (names.has(keyOf(one.name)) || now - one.at > SHUTDOWN_MS) continue;
+      const lost = lostWithHost(one, evidence, seen);
+      if (lost === undefined) vanished.push(one);
+      else if (!isMuted(lost)) names.set(keyOf(lost), lost);
+    }
+    this.#datacenters.set(seen.name, { at: now, names, vanished });
+    // A service that stays down stands for its tags.
+    return gone.filter((name) => !names.get(keyOf({ ...name, tag: undefined }))?.outage?.isReaped);
   }
 
   #continued({ outage }: Known, current: Known, seen: DatacenterEvidence, now: number): Known {
@@ -271,7 +311,8 @@ export class NameMemory {
       return outage.atFault.some(isUnread) ? old : undefined;
     }
     const isDismissed = (this.dismissedAt(serviceKey(old)) ?? -1) >= outage.since;
-    if (isDismissed || now - outage.since < REAPED_AFTER_MS) return undefined;
+    const isTooEarly = !outage.isReaped && now - outage.since < REAPED_AFTER_MS;
+    if (isDismissed || isTooEarly) return undefined;
     return { ...old, state: 'down', outage: { ...outage, isReaped: true } };
   }
 }
