@@ -22,3 +22,15 @@ it.each([
   const { draft } = readModel(moveToHost(text, ref, 'edge'));
   expect(draft.datacenters[0]?.nodes[ref.node]).toMatchObject({ name, host: 'edge' });
 });
+
+it.each([
+  ['is only drawn', before, ['node1']],
+  ['has been applied', text, ['node1', 'spare']],
+])('moves a deployed node to a host whose client %s', (_title, applied, names) => {
+  useLive.getState().clear();
+  useDocument.getState().open({ path: null, text, layout: {} });
+  useApplied.setState({ topology: readModel(applied).topology });
+  const { draft } = readModel(moveToHost(text, { datacenter: 0, node: 0 }, 'spare'));
+  const onSpare = draft.datacenters[0]?.nodes.filter(({ host }) => host === 'spare');
+  expect(onSpare?.map(({ name }) => name)).toEqual(names);
+});

@@ -12,7 +12,7 @@ import {
 } from '../../../../shared/topology/index.js';
 import { isIpAddress } from '../../../../shared/values/index.js';
 import { runCommand } from '../../../commands/commands.js';
-import { moveToHost } from '../../../commands/drawn-nodes.js';
+import { moveToHost, replaceableClients } from '../../../commands/drawn-nodes.js';
 import { copyText } from '../../../commands/notify.js';
 import { useSay } from '../../../i18n/index.js';
 import { offers, unmanagedAgentOf } from '../../../stores/connection.js';
@@ -196,12 +196,16 @@ function HostOfNode({ at, host, path }: HostOfNodeProps) {
   const select = useUi((state) => state.select);
   const index = draft.hosts.findIndex((entry) => entry.name === host);
   const running = new Map<string | undefined, string>();
+  const replaceable = replaceableClients(at);
   for (const { nodes } of draft.datacenters)
-    for (const node of nodes) if (node.host !== host) running.set(node.host, node.name ?? '');
+    for (const node of nodes)
+      if (node.host !== host && !replaceable.has(node.host)) running.set(node.host, node.name ?? '');
   const listed =
     draft.hosts.length > MAX_LISTED ? draft.hosts.filter(({ name }) => !running.has(name)) : draft.hosts;
   const choices = listed.flatMap((entry): Choice[] => {
     if (entry.name === undefined || entry.name === '') return [];
+    if (replaceable.has(entry.name))
+      return [{ value: entry.name, label: say(msg`${entry.name} · replaces its new client`) }];
     const other = running.get(entry.name);
     const user =
       asText(writtenAt(value, [...entry.path, 'ssh', 'user']) ?? writtenAt(value, ['ssh', 'user'])) || 'root';
