@@ -4,6 +4,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { RESOLVED, SERVICE } from './application.js';
 
 const PROGRAM = fileURLToPath(new URL('../../bin/raftyard.js', import.meta.url));
 const COMMAND_MS = 15 * 60_000;
@@ -75,6 +76,8 @@ export class Computer {
     const [command = '', file = ''] = words;
     const consent =
       ['plan', 'apply'].includes(command) && this.workplace.goesBack?.(file) ? ['--overwrite'] : [];
+    // The test removes nodes whatever runs on them, and losses.ts requires that the plan has announced the outage.
+    if (command === 'apply') consent.push('--lose-service', SERVICE, '--lose-service', RESOLVED);
     const argv = [...program, ...words, ...consent, ...vault];
     const env = { ...process.env, RAFTYARD_HOME: this.home };
     const started = Date.now();

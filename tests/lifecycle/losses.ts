@@ -36,6 +36,7 @@ export function unexcusedLosses(observed: Observed): string[] {
   const empty = `${emptyAnswers.length} DNS answers for ${RESOLVED} were empty (${emptyAnswers.slice(0, 5).join(', ')})`;
   const isAnnounced =
     announces(output, 'single-instance', RESOLVED) ||
+    announces(output, 'service-lost', RESOLVED) ||
     (observed.isEarlyReturn && announces(output, 'recover', 'can drop out of discovery'));
   if (instances.filter((fate) => fate === 'kept').length > 1)
     losses.push(`${empty}, although both instances stayed`);

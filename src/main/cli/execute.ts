@@ -11,10 +11,11 @@ import type { ApplySummary, Interrupted, ProgressEvent } from '../engine/types.j
 import type { Change, PlannedChange } from '../operations/cluster.js';
 import type { App } from './app.js';
 import { declined, EXIT } from './exit.js';
+import { confirmLostServices, type LostServiceOptions, refuseLostServices } from './lost-services.js';
 import { type Detail, furtherIssues, issueLines, planLines, planSummary } from './print/plan.js';
 import { ApplyProgress, summaryLines } from './print/progress.js';
 
-export interface ExecuteOptions {
+export interface ExecuteOptions extends LostServiceOptions {
   readonly yes?: boolean;
   readonly breakLock?: boolean;
   readonly continuePast?: readonly string[];
@@ -146,6 +147,7 @@ export async function runChange(
   if (options.yes === true) {
     const review = async (planned: PlannedChange): Promise<boolean> => {
       if (!show(planned)) return false;
+      if (planned.applicable) refuseLostServices(planned.plan, options);
       if (app.options.allowSecretReferences !== true) refuseNewHolders(planned.plan);
       if (planned.applicable) await execution.begins?.();
       run.begin(planned);
@@ -159,8 +161,11 @@ export async function runChange(
   // Do not ask about a plan that cannot be applied or changes nothing.
   if (planned.needsConfirmation) {
     if (app.json) app.err.line(msg`${planned.request.title} · ${planSummary(planned)}`);
-    if ((await execution.agrees?.(plan)) === false || !(await app.confirm(question)))
-      throw execution.objection?.(plan) ?? declined();
+    const isAgreed =
+      (await confirmLostServices(app, plan, options)) &&
+      (await execution.agrees?.(plan)) !== false &&
+      (await app.confirm(question));
+    if (!isAgreed) throw execution.objection?.(plan) ?? declined();
   }
   const onBegin = async (): Promise<void> => {
     if (planned.applicable) await execution.begins?.();

@@ -77,8 +77,11 @@ export const isFirstApply = ({
 export const isDestructive = ({ operation }: PlanView): boolean => DESTRUCTIVE.has(operation);
 
 /** Returns the key of an issue within a plan: severity, code and host. An adoption can ask several things with one code. */
-export const issueKey = (issue: PlanIssue): string =>
-  `${issue.severity}/${issue.code}/${issue.host ?? ''}${issue.code.startsWith('adoption') ? `/${english(issue.message)}` : ''}`;
+export function issueKey({ severity, code, host = '', message }: PlanIssue): string {
+  // A retry keeps the confirmations, and must not take one loss for another.
+  const isOneOfSeveral = code.startsWith('adoption') || code === 'service-lost';
+  return `${severity}/${code}/${host}${isOneOfSeveral ? `/${english(message)}` : ''}`;
+}
 
 /** Returns the plan's confirmations that are not given yet. */
 export function unconfirmed(run: RunState): readonly PlanIssue[] {

@@ -113,7 +113,7 @@ function dockerRestartsOf(plan: Plan) {
 /**
  * Returns what a plan starts, what it interrupts, what cannot be undone, and how long it took last time.
  * @param lastMs duration of the last run with the same purpose; undefined if unknown
- * @param hasHostLines the caller itself says what starts, restarts and stops on each host
+ * @param hasHostLines the caller itself says what starts, stops and is deleted on each host, and offers the choice of a snapshot
  */
 export function outlineOf(plan: Plan, lastMs?: number, hasHostLines = false): readonly OutlineLine[] {
   const { steps, issues } = plan;
@@ -139,7 +139,8 @@ export function outlineOf(plan: Plan, lastMs?: number, hasHostLines = false): re
       code === NO_SNAPSHOT || code === 'split-servers' ? [{ text: msg`${message}.`, lasting: true }] : [],
     ),
     ...steps.flatMap(({ action, title }) =>
-      action.kind === 'data-backup' || (action.kind === 'snapshot' && action.source !== undefined)
+      action.kind === 'data-backup' ||
+      (!hasHostLines && action.kind === 'snapshot' && action.source !== undefined)
         ? [{ text: msg`First: ${title}.`, lasting: false }]
         : [],
     ),
@@ -153,16 +154,21 @@ export function outlineOf(plan: Plan, lastMs?: number, hasHostLines = false): re
     ...hostLine(inUse, msg`Restarts Docker, with all its containers, on ${nameList(inUse)}.`),
     ...hostLine(idle, msg`Restarts Docker on ${nameList(idle)}, where no container runs yet.`),
     ...hostLine(open, msg`Turns the firewall off on ${nameList(open)}.`),
-    ...line(wiped, msg`Deletes the data of ${agentsNamed(wiped)}: this cannot be undone.`, true),
-    ...old.map(({ host = '', node = '' }) =>
+    ...hostLine(wiped, msg`Deletes Consul’s data of ${agentsNamed(wiped)}: this cannot be undone.`, true),
+    ...(hasHostLines ? [] : old).map(({ host = '', node = '' }) =>
       emptied.includes(host)
         ? {
-            text: msg`Cleans up ${host}, the old host of ${node}, and deletes the data there: this cannot be undone.`,
+            text: msg`Cleans up ${host}, the old host of ${node}, and deletes Consul’s data there: this cannot be undone.`,
             lasting: true,
           }
         : { text: msg`Cleans up ${host}, the old host of ${node}.`, lasting: false },
     ),
-    ...line(lost, msg`Deletes the daily snapshots on ${nameList(lost)}: this cannot be undone.`, true),
+    ...hostLine(lost, msg`Deletes the daily snapshots on ${nameList(lost)}: this cannot be undone.`, true),
+    ...line(
+      hasHostLines ? [...emptied, ...lost] : [],
+      msg`What this plan deletes cannot be brought back.`,
+      true,
+    ),
     ...(issues.some(({ code }) => code === 'upgrade')
       ? [{ text: msg`The Consul upgrade cannot be undone.`, lasting: true }]
       : []),

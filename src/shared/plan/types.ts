@@ -414,6 +414,8 @@ export interface PlanIssue {
    * by a new item. Without a scope, it is outdated by any change to the message: see confirmations.ts.
    */
   readonly scope?: readonly string[];
+  /** For `service-lost`: the nodes with which the services in `scope` go. */
+  readonly leaving?: readonly string[];
   /** For `registrar-socket`: the document does not limit the names that containers may claim. */
   readonly anyName?: true;
   /** For `at-next-re-creation`: the difference does no harm until then. */

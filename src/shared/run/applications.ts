@@ -6,7 +6,11 @@ import type { ApplicationFinding, ApplySummary } from './types.js';
 const SHOWN = 10;
 
 /** Returns what a run has verified, and the longest time without a leader; undefined if it changed no running agent. */
-export function verifiedLine({ applications, leaderlessMs }: ApplySummary): Message | undefined {
+export function verifiedLine({
+  applications,
+  leaderlessMs,
+  lostServices,
+}: ApplySummary): Message | undefined {
   const leader =
     leaderlessMs === undefined
       ? undefined
@@ -19,7 +23,10 @@ export function verifiedLine({ applications, leaderlessMs }: ApplySummary): Mess
   const instances = plural(services, msg`1 service instance`, msg`${services} service instances`);
   const results = plural(checks, msg`1 check`, msg`${checks} checks`);
   const answers = plural(dnsNames, msg`1 DNS answer`, msg`${dnsNames} DNS answers`);
-  const verified = msg`Verified on ${where}: ${instances}, ${results} and ${answers} are as before.`;
+  const verified =
+    lostServices === undefined
+      ? msg`Verified on ${where}: ${instances}, ${results} and ${answers} are as before.`
+      : msg`Only the other services were verified, on ${where}: ${instances}, ${results} and ${answers}.`;
   return leader === undefined ? verified : msg`${verified} ${leader}`;
 }
 
@@ -37,8 +44,12 @@ function linesOf(
 }
 
 /** Returns what was lost without stopping the run, and what could not be verified. */
-export const applicationWarnings = ({ applications }: ApplySummary): Message[] =>
-  applications === undefined
+export const applicationWarnings = ({ applications, lostServices = [] }: ApplySummary): Message[] => [
+  ...lostServices.map(
+    ({ services, nodes }) =>
+      msg`No healthy instance of ${services} remained when ${nameList(nodes)} left the cluster.`,
+  ),
+  ...(applications === undefined
     ? []
     : [
         ...linesOf(
@@ -47,4 +58,5 @@ export const applicationWarnings = ({ applications }: ApplySummary): Message[] =
         ),
         ...linesOf(applications.accepted, (nodes, what) => msg`Accepted on ${nodes}: ${what}`),
         ...linesOf(applications.unverified, (nodes, what) => msg`Not verified on ${nodes}: ${what}`),
-      ];
+      ]),
+];

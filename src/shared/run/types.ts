@@ -75,6 +75,11 @@ export interface ApplySummary {
     /** Sessions that ended while their agent was changed. */
     readonly lostLocks: readonly ApplicationFinding[];
   };
+  /** The services whose last instance the run has taken out of the cluster, with their nodes; absent if there are none. */
+  readonly lostServices?: readonly {
+    readonly services: readonly string[];
+    readonly nodes: readonly string[];
+  }[];
   /** The longest time in milliseconds for which a datacenter was seen without a leader; absent if no server was restarted. */
   readonly leaderlessMs?: number;
   /** Node name of the leader at the end of the run, by datacenter. */

@@ -180,6 +180,12 @@ export function sourceOfRule(rule: string): string | undefined {
   return source === undefined ? undefined : withoutHostPrefix(source);
 }
 
+/** Returns the port that a rule opens; undefined if it names none. */
+export function portOfRule(rule: string): number | undefined {
+  const [, port] = /(?:^| port="| port |dport )(\d+)\b/.exec(rule) ?? [];
+  return port === undefined ? undefined : Number(port);
+}
+
 /**
  * Converts a line of `ufw show added` to the form of {@link firewallRules}; other rules are returned unchanged.
  *

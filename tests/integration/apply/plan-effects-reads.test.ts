@@ -5,7 +5,8 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { readSessions } from '../../../src/main/engine/access/sessions.js';
-import { readSingleInstances } from '../../../src/main/engine/preflight/effects/datacenter.js';
+import { readDependentServices } from '../../../src/main/engine/preflight/effects/datacenter.js';
+import { mapReading } from '../../../src/shared/reading.js';
 import { cli, type Listening, listen, opened, relay } from '../../support/by-address.js';
 import { type PlainConsul, plainConsul } from '../../support/plain-consul.js';
 import { temporaryFolder } from '../../support/temporary.js';
@@ -41,7 +42,10 @@ async function read(token = consul.managementToken) {
       ({ query }) =>
         query({}, async (agent) => ({
           sessions: await readSessions(topology, agent, { datacenter: 'dc1', nodes: new Set(['node1']) }),
-          singles: await readSingleInstances(topology, agent, new Map([['a', 'restarts']])),
+          singles: mapReading(
+            await readDependentServices(topology, agent, new Map([['a', 'restarts']]), new Map()),
+            ({ singles }) => singles,
+          ),
         })),
       { signal: new AbortController().signal },
     )

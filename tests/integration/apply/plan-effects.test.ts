@@ -109,9 +109,9 @@ describe('a plan for a cluster with applications', () => {
     const serverConfig = { disable_coordinates: true };
     const removal = await planned({ ...cluster, datacenters, serverConfig });
     expect(named(removal, 'locks-lost').join()).toMatch(/jobs\/beating.*jobs\/checked.*jobs\/plain/);
-    expect(named(removal, 'single-instance')).toEqual([
-      'forgotten on node2, web on node2',
-      'listed on node1',
+    expect(named(removal, 'single-instance')).toEqual(['listed on node1']);
+    expect(issues(removal, 'service-lost')).toMatchObject([
+      { severity: 'confirm', scope: ['forgotten', 'web'], leaving: ['node2'] },
     ]);
     const restart = await planned({ ...cluster, serverConfig });
     expect(restart.issues.filter(({ code }) => /^(locks|single)-/.test(code))).toEqual([]);

@@ -73,6 +73,6 @@ it('says first what is restarted, what cannot be undone, and how long it took la
   expect(output(outlineOf(planDestroy(topology, now, {})))).toEqual([
     'First: Save a snapshot of dc1 on this computer.',
     'Stops 12 agents (node1 … node12).',
-    'Deletes the data of 12 agents (node1 … node12): this cannot be undone.',
+    'Deletes Consul’s data of 12 agents (node1 … node12): this cannot be undone.',
   ]);
 });

@@ -186,8 +186,8 @@ describe('servers that return after being abandoned and replaced', () => {
     expect(stepsOfKind(plan, 'volume-remove').map(({ host }) => host)).toEqual(['docker02', 'docker03']);
     expect(outline(plan)).toEqual([
       'First: Save a snapshot of the diverged data of node2, node3 on this computer.',
-      'Cleans up docker02, the old host of node2, and deletes the data there: this cannot be undone.',
-      'Cleans up docker03, the old host of node3, and deletes the data there: this cannot be undone.',
+      'Cleans up docker02, the old host of node2, and deletes Consul’s data there: this cannot be undone.',
+      'Cleans up docker03, the old host of node3, and deletes Consul’s data there: this cannot be undone.',
     ]);
   });
 

@@ -179,7 +179,7 @@ describe('destroy with an old document', () => {
   ])('reports another node that %s, and the rest of the cluster', (_what, agent) => {
     const plan = planDestroy(old, hostWith(node('c1', 1, 'client'), agent));
     expect(issuesToResolve(plan)).toEqual(['conflict other-node', 'warning cluster-remains']);
-    expect(outline(plan)).toEqual(['Stops c1.', 'Deletes the data of c1: this cannot be undone.']);
+    expect(outline(plan)).toEqual(['Stops c1.', 'Deletes Consul’s data of c1: this cannot be undone.']);
   });
 
   it('removes a renamed node under its real name, with its volume', () => {

@@ -11,6 +11,7 @@ import {
 } from '../../../shared/plan/index.js';
 import {
   groupIssues,
+  isAboutServices,
   issuesToShow,
   type ShownIssue,
   statementsOf,
@@ -180,7 +181,7 @@ function shortIssues({ plan, request }: Shown, style: Style, { checks = [], note
 }
 
 /**
- * Returns what a plan changes, what is at risk, the notes on what to do next, and a summary line. With `verbose` or for one host, the steps
+ * Returns which services a plan interrupts, what it changes and risks, the notes on what to do next, and a summary line. With `verbose` or for one host, the steps
  * replace the phases. A blocked plan begins with its causes, and has no phases, because they were computed without whatever blocks it.
  */
 export function planLines(planned: Shown, style: Style, detail: Detail): string[] {
@@ -191,15 +192,17 @@ export function planLines(planned: Shown, style: Style, detail: Detail): string[
   const hasPhases = !hasSteps && !isBlocked && changeCount(plan) > 0;
   const issues = verbose ? plan.issues : shortIssues(planned, style, detail);
   const causes = issues.filter(({ severity }) => isBlocked && ['blocker', 'conflict'].includes(severity));
-  const others = issues.filter((issue) => !causes.includes(issue));
+  const consequences = issues.filter(isAboutServices);
+  const others = issues.filter((issue) => !causes.includes(issue) && !isAboutServices(issue));
   const told = new Set(causes.map(({ message }) => style.say(msg`${message}.`)));
   // An option can lift a blocker, so what cannot be undone is always shown.
   const outline = outlineOf(plan, lastMs)
     .filter(({ text, lasting }) => (lasting || hasSteps || hasPhases) && !told.has(style.say(text)))
     .map(({ text, lasting }) => (lasting ? style('yellow', text) : style.say(text)));
   const title = style('bold', request.title);
+  const leading = issueLines([...causes, ...consequences], style, verbose);
   const parts = [
-    ...(isBlocked ? [[title, ...issueLines(causes, style, verbose)], outline] : [[title, ...outline]]),
+    ...(leading.length > 0 ? [[title, ...leading], outline] : [[title, ...outline]]),
     verbose ? checkLines(checks, style) : [],
     ...(hasSteps ? laneParts(plan, style, detail) : []),
     hasPhases ? phaseLines(plan, style, detail.columns) : [],

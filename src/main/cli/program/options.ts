@@ -57,7 +57,13 @@ export const ADOPT = [
   msg`Keep your existing Consul containers as the nodes, if their names match the document; raftyard adopt is usually better`
     .template,
 ] as const;
-export const KEEP_DATA = ['--keep-data', msg`Keep the data volumes of removed nodes`.template] as const;
+export const KEEP_DATA = ['--keep-data', msg`Keep Consul’s data of removed nodes`.template] as const;
+export const LOSE_SERVICE = [
+  '--lose-service <name>',
+  msg`Remove or move the node of this service’s last instance; * accepts any service (repeatable; --yes is not enough)`
+    .template,
+  (name: string, earlier: readonly string[] = []): string[] => [...earlier, name],
+] as const;
 export const NO_SNAPSHOT = [
   '--no-snapshot',
   msg`Skip the snapshot before upgrading servers or deleting their data`.template,

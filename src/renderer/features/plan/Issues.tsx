@@ -6,7 +6,7 @@ import { type Remedy, suggestedBy } from '../../../shared/live/index.js';
 import type { IssueCode } from '../../../shared/plan/issue-codes.js';
 import { statementsOf } from '../../../shared/plan/request/notes.js';
 import type { PlanIssue } from '../../../shared/plan/types.js';
-import { english, msg, nameList, plural } from '../../../shared/text/index.js';
+import { english, type Message, msg, nameList, plural } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
@@ -57,10 +57,11 @@ interface IssuesProps {
   only(issue: PlanIssue): boolean;
   /** The list stands beside the steps, and asks for no confirmation. */
   readonly isAside?: true;
+  readonly label?: Message;
 }
 
 /** Lists the issues of a plan, most severe first. */
-export function Issues({ view, only, isAside }: IssuesProps) {
+export function Issues({ view, only, isAside, label }: IssuesProps) {
   const say = useSay();
   const groups = issueGroups(view).filter(([issue]) => only(issue));
   if (groups.length === 0) return null;
@@ -68,7 +69,7 @@ export function Issues({ view, only, isAside }: IssuesProps) {
   return (
     <ul
       className={styles.issues}
-      aria-label={say(isAside ? msg`Plan notes` : msg`Decisions before the plan runs`)}
+      aria-label={say(label ?? (isAside ? msg`Plan notes` : msg`Decisions before the plan runs`))}
     >
       {groups.map((group) => {
         const [issue, ...others] = group;
@@ -128,6 +129,9 @@ const SEVERITY_LABELS = {
   note: msg`Note`,
 };
 
+const headingOf = ({ severity, leaving }: PlanIssue): Message =>
+  leaving === undefined ? SEVERITY_LABELS[severity] : msg`Outage`;
+
 const portsToChoose = ({ code, ports }: PlanIssue) =>
   code === 'public-ports-needed' && ports?.length !== 0 ? ports : undefined;
 
@@ -135,9 +139,9 @@ function IssueRow({ issue, others, children }: IssueProps & { readonly children:
   const say = useSay();
   const sentence = useSentence();
   const Icon = ICON[issue.severity];
-  // The choice replaces the lines that the hint offers to copy.
+  // A choice replaces the hint that offers the same.
   const choices = useRun(({ view }) => (view?.operation === 'apply' ? portsToChoose(issue) : undefined));
-  const hint = choices === undefined ? issue.hint : undefined;
+  const hint = choices === undefined && issue.code !== 'node-leaves' ? issue.hint : undefined;
   const { statements, similar } = statementsOf([issue, ...others]);
   return (
     <li className={styles.issue} data-severity={issue.severity} data-testid={`issue-${issue.code}`}>
@@ -146,7 +150,7 @@ function IssueRow({ issue, others, children }: IssueProps & { readonly children:
         {statements.map(({ host, hosts = host, message }) => (
           <p key={`${host}/${english(message)}`}>
             <strong>
-              {say(SEVERITY_LABELS[issue.severity])}
+              {say(headingOf(issue))}
               {hosts === undefined ? '' : ` · ${say(msg`${hosts}`)}`}
             </strong>{' '}
             {withCode(sentence(message))}
@@ -159,6 +163,16 @@ function IssueRow({ issue, others, children }: IssueProps & { readonly children:
       </div>
     </li>
   );
+}
+
+function confirmationLabel(
+  { code, loss, leaving, scope = [] }: PlanIssue,
+  hosts: readonly string[],
+): Message {
+  if (code === 'host-unreachable') return msg`I have read this; continue without ${hosts}`;
+  if (code === 'node-leaves') return msg`I have read this; remove Raftyard from there`;
+  if (leaving !== undefined) return msg`I accept the loss of ${scope}`;
+  return loss === undefined ? msg`I have read this and confirm it` : msg`I accept the loss ${loss}`;
 }
 
 function IssueChoice({ issue, others }: IssueProps) {
@@ -195,19 +209,14 @@ function IssueChoice({ issue, others }: IssueProps) {
     );
   }
   if (issue.severity === 'confirm') {
-    const label =
-      issue.code === 'host-unreachable'
-        ? msg`I have read this; continue without ${hosts}`
-        : issue.loss === undefined
-          ? msg`I have read this and confirm it`
-          : msg`I accept the loss ${issue.loss}`;
+    const label = confirmationLabel(issue, hosts);
     return (
       <>
         {issue.code === 'node-leaves' && (
           <Checkbox
             mt={6}
             size="xs"
-            label={say(msg`Keep the data volumes`)}
+            label={say(msg`Keep Consul’s data`)}
             disabled={busy || summary !== null}
             checked={options.keepData === true}
             onChange={(event) => void plan({ ...options, keepData: event.currentTarget.checked })}

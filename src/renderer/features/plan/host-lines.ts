@@ -5,7 +5,9 @@ import { liveRestoreHosts, type OutlineLine } from '../../../shared/plan/outline
 import { isRisky, sectionsOf } from '../../../shared/plan/sections.js';
 import { traitsOf } from '../../../shared/plan/step-kinds.js';
 import type { Plan, Risk, Step } from '../../../shared/plan/types.js';
+import { portOfRule } from '../../../shared/shell/firewall.js';
 import { type Message, msg } from '../../../shared/text/index.js';
+import { portEntries } from '../../../shared/values/index.js';
 import { type HostContext, phraseOf, restartsAgent, type Weight } from './step-phrases.js';
 import { lanesOf } from './steps.js';
 
@@ -56,6 +58,11 @@ export const optInHosts = (plan: Plan): string[] =>
     ? (optInHostsOf(plan) ?? []).map(({ host }) => host)
     : [];
 
+const firewallPortsOf = ({ action }: Step): number[] =>
+  action.kind === 'firewall-open' || action.kind === 'firewall-close'
+    ? action.rules.flatMap((rule) => portOfRule(rule) ?? [])
+    : [];
+
 export function hostLines(plan: Plan): HostLine[] {
   const optIn = new Set(optInHosts(plan));
   const live = liveRestoreHosts(plan);
@@ -66,6 +73,7 @@ export function hostLines(plan: Plan): HostLine[] {
       createsAgent: steps.some((step) => traitsOf(step).createsAgent),
       upgrades,
       hasLiveRestore: live.has(host),
+      firewallPorts: portEntries(steps.flatMap(firewallPortsOf)),
     });
     return { hosts: [host], steps, changes: optIn.has(host) ? [...changes, OPT_IN] : changes };
   });
@@ -80,10 +88,15 @@ export function hostLines(plan: Plan): HostLine[] {
   }));
 }
 
+/** The note of such a step only repeats the host's line, or says how the run keeps it safe. */
+const isToldByHostLine = ({ action }: Step): boolean =>
+  action.kind === 'registrar-remove' || (action.kind === 'leave' && action.container !== undefined);
+
 /** Returns the notes of the risky steps, unless an issue says the same. A note that several steps share appears once, without a title. */
 export function riskNotes(plan: Plan): OutlineLine[] {
   const noted = sectionsOf(plan)
     .flatMap(({ groups }) => groups.filter(isRisky))
+    .filter(({ steps }) => !steps.every(isToldByHostLine))
     .flatMap(({ title, notes, risk }) => notes.map((note) => ({ title, note, risk })));
   return [...groupBy(noted, ({ note }) => JSON.stringify(note)).values()].map((same) => {
     const [{ title, note }] = same;

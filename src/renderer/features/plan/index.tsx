@@ -4,7 +4,7 @@ import { type ReactNode, useEffect, useMemo, useRef } from 'react';
 import type { PlanView } from '../../../shared/ipc/index.js';
 import { blockingIssues, isConverged, nothingPlanned, outlineOf } from '../../../shared/plan/index.js';
 import type { OutlineLine } from '../../../shared/plan/outline.js';
-import { groupIssues } from '../../../shared/plan/request/notes.js';
+import { groupIssues, isAboutServices } from '../../../shared/plan/request/notes.js';
 import type { Plan } from '../../../shared/plan/types.js';
 import { msg, plural } from '../../../shared/text/index.js';
 import { runCommand } from '../../commands/commands.js';
@@ -96,6 +96,7 @@ export function PlanPage() {
           {summary !== null && <Summary summary={summary} view={view} />}
           {summary === null && view.applicable && (
             <>
+              <Issues view={view} only={isAboutServices} label={msg`Consequences for services`} />
               <Lines lines={furtherPurposes(view)} testId="plan-purposes" />
               <HostLines plan={view.plan} />
               <Risks view={view} />
@@ -126,7 +127,12 @@ export function PlanPage() {
             <RehearsalReport report={run.rehearsal} />
           )}
           {summary === null && view.applicable && <Permissions plan={view.plan} />}
-          {summary === null && <Issues view={view} only={(issue) => !isDetail(issue, view)} />}
+          {summary === null && (
+            <Issues
+              view={view}
+              only={(issue) => !isDetail(issue, view) && !(view.applicable && isAboutServices(issue))}
+            />
+          )}
           {((view.changes === 0 && !isPending(run) && !view.closesWork) ||
             (summary === null && blockingIssues(view.plan).length > 0)) && (
             <WithoutChanges plan={view.plan} />

@@ -15,6 +15,8 @@ export interface HostContext {
   readonly upgrades: boolean;
   /** Its containers outlast a restart of Docker. */
   readonly hasLiveRestore: boolean;
+  /** The ports whose firewall rules are added or removed. */
+  readonly firewallPorts: readonly string[];
 }
 
 /**
@@ -27,7 +29,6 @@ type ActionOf<Kind extends StepKind> = Extract<StepAction, { kind: Kind }>;
 type Words<Action> = Message | ((action: Action, host: HostContext, step: Step) => Message);
 
 const FILES = msg`Raftyard’s files are updated`;
-const FIREWALL = msg`its firewall rules change`;
 const IMAGE = msg`an image is fetched`;
 const TOKENS = msg`ACL tokens are updated`;
 const REVOKED = msg`ACL tokens are revoked`;
@@ -35,6 +36,11 @@ const KEYRING = msg`the gossip keyring is updated`;
 
 const agentRestart = (_action: unknown, { restarts }: HostContext): Message =>
   restarts > 1 ? msg`its agent restarts ${restarts} times` : msg`its agent restarts`;
+
+const firewallChange = (_action: unknown, { firewallPorts }: HostContext): Message =>
+  firewallPorts.length === 0
+    ? msg`its firewall rules change`
+    : msg`its firewall rules for ${firewallPorts} change`;
 
 function dockerRestart(_action: unknown, { hasLiveRestore }: HostContext, step: Step): Message {
   if (!isRisky(step)) return msg`its idle Docker restarts`;
@@ -131,8 +137,8 @@ const PHRASES: { readonly [Kind in StepKind]: readonly [Weight, Words<ActionOf<K
   ],
   'registrar-remove': ['always', msg`its containers’ names stop answering`],
 
-  'firewall-open': ['part', FIREWALL],
-  'firewall-close': ['part', FIREWALL],
+  'firewall-open': ['part', firewallChange],
+  'firewall-close': ['part', firewallChange],
   'firewall-disable': ['always', msg`its firewall is turned off`],
   'firewall-enable': ['always', msg`its firewall is turned on`],
   'api-guard': ['part', ({ on }) => (on ? msg`its port rules change` : msg`its port rules are removed`)],

@@ -73,11 +73,11 @@ function unseenMoveIssues(builder: PlanBuilder, { nodes, facts, membership }: In
 function removalMessage(places: readonly string[], former: readonly string[], keepData: boolean): Message {
   if (former.length === 0)
     return keepData
-      ? msg`The document no longer has a node on ${places}: only Raftyard’s containers and files there are removed; data volumes are kept`
-      : msg`The document no longer has a node on ${places}: only Raftyard’s containers and files there are removed, with the agent’s data`;
+      ? msg`The document no longer has a node on ${places}: only Raftyard’s containers and files there are removed; Consul’s data is kept`
+      : msg`The document no longer has a node on ${places}: only Raftyard’s containers and files there are removed, with Consul’s data`;
   return keepData
-    ? msg`The document no longer has a node on ${places}: ${former} will leave the cluster, and only Raftyard’s containers and files there are removed; data volumes are kept`
-    : msg`The document no longer has a node on ${places}: ${former} will leave the cluster, and only Raftyard’s containers and files there are removed, with the agent’s data`;
+    ? msg`The document no longer has a node on ${places}: ${former} will leave the cluster, and only Raftyard’s containers and files there are removed; Consul’s data is kept`
+    : msg`The document no longer has a node on ${places}: ${former} will leave the cluster, and only Raftyard’s containers and files there are removed, with Consul’s data`;
 }
 
 /** Requests confirmation before removing anything from hosts, and lists what remains on unreachable hosts. */
@@ -97,7 +97,7 @@ function removalIssues(builder: PlanBuilder, { topology, membership, options }: 
       message: removalMessage(places, namesOf(members), options.keepData === true),
       ...(options.keepData === true || hosts.every(({ node, facts }) => volumesOn(node, facts).length === 0)
         ? {}
-        : { hint: msg`You can keep the data volumes${suggest('keep-data')}.` }),
+        : { hint: msg`You can keep Consul’s data${suggest('keep-data')}.` }),
     });
   }
   const away = leaving.filter(({ at }) => at === undefined);

@@ -9,7 +9,11 @@ export const EFFECT_CODES = [
   'locks-at-risk',
   'locks-held',
   'locks-lost',
+  'service-lost',
   'single-instance',
 ] as const;
+
+/** In the scope of `service-lost`: the services that could not be read. As the value of `--lose-service`: all. */
+export const ANY_SERVICE = '*';
 
 export type EffectIssueCode = (typeof EFFECT_CODES)[number];

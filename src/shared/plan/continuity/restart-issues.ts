@@ -35,7 +35,7 @@ export function singleInstanceIssues(
         severity: 'warning',
         code: 'single-instance',
         message: {
-          leaves: msg`These services drop out of discovery, because all their healthy instances are on nodes that leave ${datacenter}: ${names}`,
+          leaves: msg`These names stop answering until an instance is registered again, because their nodes leave ${datacenter}: ${names}`,
           rejoins: msg`These services depend on nodes of ${datacenter} that change their address, and drop out of discovery until they are registered again: ${names}`,
           registers: msg`These services depend on one node of ${datacenter}, and drop out of discovery until that node has registered again: ${names}`,
           restarts: msg`These services depend on one node of ${datacenter}, and can drop out of discovery from its restart until their checks pass again: ${names}`,

@@ -2,9 +2,10 @@
 import { groupBy } from '../../group-by.js';
 import { firstOf, type Message, msg, type Text } from '../../text/index.js';
 import type { PendingChange } from '../../topology/pending-changes.js';
+import { entryText, type PrivateEntry, portOfEntry } from '../../topology/private-ports.js';
 import { openPortsOf } from '../../topology/public-ports.js';
 import type { Topology } from '../../topology/types.js';
-import { subtractPorts } from '../../values/index.js';
+import { CONSUL_ENTRY, subtractPorts } from '../../values/index.js';
 import type { Plan } from '../types.js';
 import { aboutAgents } from './steps.js';
 import type { Purpose } from './types.js';
@@ -36,7 +37,34 @@ export function publicPortsText(
     : msg`Keep labeled ports closed to the internet`;
 }
 
+/** Returns the ports of some entries that the others lack. The word for Consul's own ports stands for itself. */
+function portsBeyond(entries: readonly PrivateEntry[], others: readonly PrivateEntry[]): string[] {
+  const numbered = (some: readonly PrivateEntry[]): string[] =>
+    some.map(portOfEntry).filter((port) => port !== CONSUL_ENTRY);
+  const addsConsul = entries.includes(CONSUL_ENTRY) && !others.includes(CONSUL_ENTRY);
+  return [...subtractPorts(numbered(entries), numbered(others)), ...(addsConsul ? [CONSUL_ENTRY] : [])];
+}
+
+function privatePortsText(
+  had: readonly PrivateEntry[] = [],
+  has: readonly PrivateEntry[] = [],
+): Message | undefined {
+  const [added, removed] = [portsBeyond(has, had), portsBeyond(had, has)];
+  if (added.length > 0 && removed.length > 0)
+    return msg`Add ${firstOf(added)} to the private ports, and remove ${firstOf(removed)}`;
+  if (added.length > 0) return msg`Add ${firstOf(added)} to the private ports`;
+  if (removed.length > 0) return msg`Remove ${firstOf(removed)} from the private ports`;
+  const isInBoth = (entry: PrivateEntry): boolean =>
+    [had, has].every((entries) => entries.map(entryText).includes(entryText(entry)));
+  const edited = [...had, ...has].filter((entry) => typeof entry !== 'string' && !isInBoth(entry));
+  const ports = [...new Set(edited.map(portOfEntry))];
+  return ports.length > 0 ? msg`Change who may reach the private port ${firstOf(ports)}` : undefined;
+}
+
 export function settingText(key: keyof Topology, label: Message, before: Topology, after: Topology): Message {
+  const ofPorts =
+    key === 'privatePorts' ? privatePortsText(before.privatePorts, after.privatePorts) : undefined;
+  if (ofPorts !== undefined) return ofPorts;
   if (key === 'workdir') return msg`Move the working directory to ${after.workdir}`;
   const switched = Boolean(before[key]) === Boolean(after[key]) ? undefined : SWITCHES[key];
   return switched?.[after[key] ? 0 : 1] ?? msg`Change the setting “${label}”`;

@@ -21,6 +21,10 @@ export function issuesToShow({ issues }: Plan, request: PlanRequest): readonly P
   );
 }
 
+/** Returns whether an issue says which services stop answering. A plan begins with those. */
+export const isAboutServices = ({ code }: Pick<ShownIssue, 'code'>): boolean =>
+  code === 'service-lost' || code === 'single-instance';
+
 /** An issue of a plan, or a host check that did not pass. */
 export type ShownIssue = Omit<PlanIssue, 'code'> & { readonly code: string };
 
@@ -52,12 +56,13 @@ export const groupIssues = <Issue extends ShownIssue>(issues: readonly Issue[]):
     1,
   );
 
-/** Issues that name the containers which gain or lose callers. None of them may be only counted. */
+/** Issues that name the containers or services which gain or lose callers. None of them may be only counted. */
 const NAMES_CONTAINERS: ReadonlySet<string> = new Set<PlanIssue['code']>([
   'private-ports',
   'private-opened',
   'private-from',
   'private-from-ends',
+  'service-lost',
 ]);
 
 const MAX_SPELLED_OUT = 3;

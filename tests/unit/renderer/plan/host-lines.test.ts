@@ -28,7 +28,12 @@ describe('a kind of step', () => {
   const kinds = Object.keys(STEP_KINDS) as StepKind[];
   const empty = planApply(servers(3), deployed(servers(3)));
   const step = (kind: StepKind, risk: Risk = 'low') =>
-    ({ id: kind, host: 'docker01', risk, action: { kind, container: { command: [] } } }) as unknown as Step;
+    ({
+      id: kind,
+      host: 'docker01',
+      risk,
+      action: { kind, rules: [], container: { command: [] } },
+    }) as unknown as Step;
   const countIn = (...steps: Step[]) => hostLines({ ...empty, steps })[0]?.changes.length;
 
   it.each(kinds)('is in its host’s line if it changes the host: %s', (kind) => {
@@ -76,7 +81,7 @@ describe('the lines of a plan', () => {
 
   it('are shared by the hosts that only admit a new one', () => {
     expect(linesOf(planApply(servers(4), deployed(servers(3))))).toEqual([
-      '3 hosts: its firewall rules change',
+      '3 hosts: its firewall rules for 8300, 8301 change',
       'docker04: a server starts',
     ]);
   });

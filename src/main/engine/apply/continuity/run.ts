@@ -37,6 +37,12 @@ function revokesAccess({ action }: Step): boolean {
   return accessors.length > 0 || tokens.some((name) => currentOverlappingToken(name) !== undefined);
 }
 
+/** Returns the node whose services a step takes out of the catalog. The registrar deregisters its containers before the agent leaves. */
+function nodeWithdrawnBy({ action, node }: Step): string | undefined {
+  if (action.kind === 'leave') return action.member;
+  return action.kind === 'registrar-remove' || action.kind === 'container-remove' ? node : undefined;
+}
+
 export class ApplicationRun {
   readonly turns = new Turns();
   readonly agents = new Map<string, AgentResult>();
@@ -50,6 +56,8 @@ export class ApplicationRun {
   hasFailed = false;
   readonly #waits: (readonly [from: number, to: number])[] = [];
   readonly #announced: Plan['issues'];
+  readonly #losses: Plan['issues'];
+  readonly #withdrawn = new Set<string | undefined>();
   readonly #started: ReadonlySet<string | undefined>;
   readonly #edited: ReadonlySet<string | undefined>;
   readonly #renewedTokens: ReadonlySet<string>;
@@ -64,6 +72,7 @@ export class ApplicationRun {
     readonly continuePast: readonly string[] = [],
   ) {
     this.#announced = issues.filter(({ affects }) => affects !== undefined);
+    this.#losses = issues.filter(({ leaving }) => leaving !== undefined);
     this.#started = new Set(
       steps.filter((step) => ['create', 'start'].includes(traitsOf(step).agent)).map(({ node }) => node),
     );
@@ -85,6 +94,7 @@ export class ApplicationRun {
   }
 
   stepDone(step: Step): void {
+    this.#withdrawn.add(nodeWithdrawnBy(step));
     if (revokesAccess(step)) this.#revokedAt = performance.now();
   }
 
@@ -141,11 +151,17 @@ export class ApplicationRun {
     return Math.round(total);
   }
 
-  summary(): Pick<ApplySummary, 'applications' | 'leaderlessMs'> {
+  summary(): Pick<ApplySummary, 'applications' | 'leaderlessMs' | 'lostServices'> {
     const { agents, regressions, accepted, lostLocks, leaderlessMs } = this;
-    const leaderless = leaderlessMs === undefined ? {} : { leaderlessMs };
+    const lostServices = this.#losses
+      .map(({ scope = [], leaving = [] }) => ({ services: scope, nodes: leaving }))
+      .filter(({ nodes }) => nodes.every((node) => this.#withdrawn.has(node)));
+    const ofCluster = {
+      ...(leaderlessMs !== undefined && { leaderlessMs }),
+      ...(lostServices.length > 0 && { lostServices }),
+    };
     if (agents.size === 0 && [regressions, accepted, lostLocks, this.unverified].flat().length === 0)
-      return leaderless;
+      return ofCluster;
     const counts = [...agents.values()].flatMap(({ verified }) => verified ?? []);
     const sum = (key: keyof (typeof counts)[number]): number =>
       counts.reduce((total, one) => total + one[key], 0);
@@ -164,7 +180,7 @@ export class ApplicationRun {
         ],
         lostLocks,
       },
-      ...leaderless,
+      ...ofCluster,
     };
   }
 }

@@ -2,6 +2,11 @@
 import { groupBy } from '../../../../shared/group-by.js';
 import { SERF } from '../../../../shared/live/index.js';
 import type { Interrupted } from '../../../../shared/plan/continuity/interruptions.js';
+import {
+  type Departing,
+  type LostService,
+  nodesLosing,
+} from '../../../../shared/plan/continuity/lost-services.js';
 import type { SessionAtRestart, SingleInstance } from '../../../../shared/plan/continuity/restart-issues.js';
 import { findAgentContainer } from '../../../../shared/plan/host/containers.js';
 import { mapReading, partial, type Reading, unavailable, visibleIn } from '../../../../shared/reading.js';
@@ -30,6 +35,9 @@ const ROLE_TAGS = ['active', 'leader', 'master', 'primary'];
 const isHealthy = (checks: readonly HealthCheck[]): boolean =>
   checks.every(({ status }) => status !== 'critical');
 
+const byService = (a: { readonly service: string }, b: { readonly service: string }): number =>
+  a.service.localeCompare(b.service, 'en');
+
 /** Returns the nodes whose interruption leaves a service without a healthy instance. A run never restarts all of several together. */
 function exposedNodes(healthy: readonly string[], interrupted: Interrupted): string[] {
   const nodes = [...new Set(healthy)];
@@ -49,19 +57,26 @@ async function doubtful(
   const healthy = [...checks.values()].flatMap((own) =>
     isHealthy(own) && isHealthy(checks.get(`${own[0].node}/`) ?? []) ? own[0] : [],
   );
-  const byService = groupBy(healthy, ({ service }) => service);
+  const healthyOf = groupBy(healthy, ({ service }) => service);
   return names.filter((name) => {
-    const nodes = byService.get(name)?.map(({ node }) => node) ?? [];
+    const nodes = healthyOf.get(name)?.map(({ node }) => node) ?? [];
     return nodes.length === 0 || exposedNodes(nodes, interrupted).length > 0;
   });
 }
 
-/** @throws RaftyardError cancelled */
-export async function readSingleInstances(
+interface DependentServices {
+  readonly singles: readonly SingleInstance[];
+  /** They are not among the others. */
+  readonly lost: readonly LostService[];
+}
+
+/** @param interrupted includes the departing nodes @throws RaftyardError cancelled */
+export async function readDependentServices(
   topology: Topology,
   agent: ListingAgent,
   interrupted: Interrupted,
-): Promise<Reading<SingleInstance[]>> {
+  departing: Departing,
+): Promise<Reading<DependentServices>> {
   let total = 0;
   const reading = await readListed(
     { topology },
@@ -73,9 +88,14 @@ export async function readSingleInstances(
       const withRoles = all.filter((name) => catalog[name]?.some((tag) => ROLE_TAGS.includes(tag)));
       const names = [...new Set([...withRoles, ...(await doubtful(api, all, interrupted))])];
       total = names.length;
-      const found: SingleInstance[] = [];
+      const singles: SingleInstance[] = [];
+      const lost: LostService[] = [];
       await forEachAtOnce(names.slice(0, MAX_SERVICES), AT_ONCE, async (service) => {
         const instances = await api.serviceHealth(service, { stale: true });
+        const losing = nodesLosing(
+          instances.map(({ node, checks }) => ({ node, isHealthy: isHealthy(checks) })),
+          departing,
+        );
         const exposed = (tag?: string): SingleInstance[] => {
           const nodes = instances.flatMap(({ node, checks, tags }) =>
             isHealthy(checks) && (tag === undefined || tags.includes(tag)) ? node : [],
@@ -86,9 +106,10 @@ export async function readSingleInstances(
           }));
         };
         const whole = exposed();
-        found.push(...(whole.length > 0 ? whole : ROLE_TAGS.flatMap(exposed)));
+        if (losing.length > 0) lost.push({ service, nodes: losing });
+        else singles.push(...(whole.length > 0 ? whole : ROLE_TAGS.flatMap(exposed)));
       });
-      return found.sort((a, b) => a.service.localeCompare(b.service, 'en'));
+      return { singles: singles.sort(byService), lost: lost.sort(byService) };
     },
   ).catch((error: unknown) => unavailable(gapFrom(error)));
   return reading.state === 'complete' && total > MAX_SERVICES
@@ -143,7 +164,7 @@ function agentsOf({ topology, facts }: Planning, datacenter: string) {
 }
 
 interface Dependents {
-  readonly singles: Reading<SingleInstance[]>;
+  readonly services: Reading<DependentServices>;
   readonly sessions: Reading<SessionAtRestart[]>;
 }
 
@@ -152,11 +173,12 @@ export async function readDatacenter(
   planning: Planning,
   datacenter: string,
   interrupted: Interrupted,
+  departing: Departing,
   others: readonly string[],
 ): Promise<Dependents> {
   const { topology, context } = planning;
   const none = unavailable({ cause: 'failed', reason: msg`none of its agents is reachable` });
-  let found: Dependents = { singles: none, sessions: none };
+  let found: Dependents = { services: none, sessions: none };
   const orRead = async <T>(known: Reading<T>, read: () => Promise<Reading<T>>) =>
     known.state === 'unavailable' ? await read() : known;
   for (const { host, container } of agentsOf(planning, datacenter).slice(0, MAX_AGENTS)) {
@@ -171,17 +193,17 @@ export async function readDatacenter(
           }),
         ).catch((error: unknown) => unavailable(gapFrom(error)));
     const nodes = new Set([...interrupted.keys(), ...others]);
-    const [singles, sessions] = await Promise.all([
+    const [services, sessions] = await Promise.all([
       orRead(
-        found.singles,
-        through((agent) => readSingleInstances(topology, agent, interrupted)),
+        found.services,
+        through((agent) => readDependentServices(topology, agent, interrupted, departing)),
       ),
       orRead(
         found.sessions,
         through((agent) => readSessionsAtRestart(topology, agent, nodes)),
       ),
     ]);
-    found = { singles, sessions };
+    found = { services, sessions };
   }
   return found;
 }

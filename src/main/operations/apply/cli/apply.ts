@@ -10,6 +10,7 @@ import type { App } from '../../../cli/app.js';
 import { parseTopology } from '../../../cli/documents.js';
 import { changeCluster, type ExecuteOptions } from '../../../cli/execute.js';
 import { EXIT } from '../../../cli/exit.js';
+import { isAcceptedLoss } from '../../../cli/lost-services.js';
 import type { VaultOptions } from '../../../cli/vault.js';
 import { refuseOtherName } from '../../../engine/index.js';
 import { readText } from '../../../store/input-file.js';
@@ -89,7 +90,8 @@ export async function apply(app: App, file: string, options: ApplyCommandOptions
   const objection = (plan: Plan): RaftyardError | undefined => {
     // A blocker has an error of its own, and the saved plan may run once it is resolved.
     const blockers = new Set(blockingIssues(plan));
-    const issues = plan.issues.filter((issue) => !blockers.has(issue));
+    // A saved plan holds no consent to a loss, and need not list one that this command accepts.
+    const issues = plan.issues.filter((issue) => !blockers.has(issue) && !isAcceptedLoss(issue, options));
     const isOutdated = saved !== null && !isStillValid(saved.plan, { ...plan, issues });
     return isOutdated ? outdatedError(saved.plan, plan) : undefined;
   };

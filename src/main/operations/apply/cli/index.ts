@@ -13,6 +13,7 @@ import {
   JSON_LINES,
   JSON_OPTION,
   KEEP_DATA,
+  LOSE_SERVICE,
   lazily,
   NO_SNAPSHOT,
   OVERWRITE,
@@ -66,6 +67,7 @@ export function addApplyCommands(program: Command, act: Act): void {
     .option(...START_EMPTY)
     .option(...NO_SNAPSHOT)
     .option(...EXPOSE)
+    .option(...LOSE_SERVICE)
     .option('--install-docker', msg`First install Docker on the hosts that do not have it`.template)
     .option(...ARCHIVE)
     .option(...CONTINUE_PAST)

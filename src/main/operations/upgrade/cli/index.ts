@@ -9,6 +9,7 @@ import {
   CONTINUE_PAST,
   EXPOSE,
   JSON_LINES,
+  LOSE_SERVICE,
   lazily,
   NO_SNAPSHOT,
   VERBOSE,
@@ -31,6 +32,7 @@ export function addUpgradeCommand(program: Command, act: Act): void {
     .option(...YES)
     .option(...ARCHIVE)
     .option(...EXPOSE)
+    .option(...LOSE_SERVICE)
     .option(...CONTINUE_PAST)
     .option(...BREAK_LOCK)
     .option(...VERBOSE)
