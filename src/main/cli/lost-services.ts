@@ -3,7 +3,7 @@ import { RaftyardError } from '../../shared/errors.js';
 import { ANY_SERVICE } from '../../shared/plan/continuity/codes.js';
 import type { Plan, PlanIssue } from '../../shared/plan/types.js';
 import { commandLine } from '../../shared/shell/quote.js';
-import { msg } from '../../shared/text/index.js';
+import { type Message, msg } from '../../shared/text/index.js';
 import type { App } from './app.js';
 
 export interface LostServiceOptions {
@@ -24,18 +24,26 @@ function unaccepted({ issues }: Issues, { loseService = [] }: LostServiceOptions
 export const isAcceptedLoss = (issue: PlanIssue, options: LostServiceOptions): boolean =>
   issue.code === 'service-lost' && unaccepted({ issues: [issue] }, options).length === 0;
 
+const optionsFor = (names: readonly string[]): string =>
+  commandLine(names.flatMap((name) => ['--lose-service', name]));
+
+/** Returns how to accept the losses of a plan that is only shown; undefined if it has none. */
+export function howToAccept(plan: Issues): Message | undefined {
+  const names = unaccepted(plan, {});
+  return names.length === 0 ? undefined : msg`To accept that, apply with ${optionsFor(names)}.`;
+}
+
 /** @throws RaftyardError usage unless the options accept every loss */
 export function refuseLostServices(plan: Issues, options: LostServiceOptions): void {
   const names = unaccepted(plan, options);
   if (names.length === 0) return;
   const known = names.filter((name) => name !== ANY_SERVICE);
-  const flags = commandLine(names.flatMap((name) => ['--lose-service', name]));
   throw new RaftyardError(
     'usage',
     known.length > 0
       ? msg`this plan removes the last instance of ${known}`
       : msg`it is unknown whether this plan removes the last instance of a service`,
-    { hint: msg`Nothing was changed. To accept that, run raftyard apply with ${flags}.` },
+    { hint: msg`Nothing was changed. To accept that, run raftyard apply with ${optionsFor(names)}.` },
   );
 }
 

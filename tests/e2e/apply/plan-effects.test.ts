@@ -1,10 +1,15 @@
 /** A plan's warnings about applications, in the window. */
 import { expect } from 'vitest';
+import { removeNodes } from '../../../src/shared/topology/index.js';
 import { rangeDocument, rootScript } from '../../integration/support/range.js';
 import { more } from '../../integration/support/steps.js';
 import { appOnRange } from '../fixture.js';
 
-const it = appOnRange(() => ({ servers: 1 })).runIf(more.MORE);
+const it = appOnRange(() => ({ servers: 1 }), 'test').runIf(more.MORE);
+const withSpareHost = appOnRange(
+  () => ({ servers: 2, change: (text) => removeNodes(text, [{ datacenter: 0, node: 1 }]) }),
+  'test',
+).runIf(more.MORE);
 
 const APPLICATION = `api=http://127.0.0.1:8500/v1
 curl -sf -X PUT -d '{"name":"db"}' $api/agent/service/register
@@ -31,3 +36,29 @@ it('names the services and locks that securing a cluster affects', async ({
   );
   expect(await plan.issue('acl-denies-registrations').textContent()).toContain('even if they fail: db');
 });
+
+withSpareHost(
+  'asks first before a move takes a service away',
+  async ({ page, main, plan, canvas, inspector }) => {
+    await plan.make();
+    expect(await plan.apply()).toBe('done');
+    await rootScript(await rangeDocument(), 'docker01', APPLICATION);
+    await main.show('Topology');
+    await page.getByTestId('palette-client').press('Enter');
+    await canvas.node('node1').click({ position: { x: 12, y: 12 } });
+    await inspector.unfold();
+    await inspector.open('host');
+    await page.getByLabel('Host', { exact: true }).and(page.locator('input')).click();
+    await page.getByRole('option', { name: 'docker02 · replaces its new client' }).click();
+    await plan.make();
+    const [loss, hostLine] = [plan.issue('service-lost'), plan.line('docker01').first()];
+    expect(await loss.textContent()).toContain('db will stop answering');
+    expect((await loss.boundingBox())?.y).toBeLessThan((await hostLine.boundingBox())?.y ?? 0);
+    for (const box of await page.getByRole('checkbox', { name: 'I have read this' }).all()) await box.check();
+    expect(await plan.applyButton.isDisabled()).toBe(true);
+    expect(await plan.apply()).toBe('done');
+    const result = await page.getByTestId('summary').textContent();
+    expect(result).toContain('No healthy instance of db remained when node1 left the cluster.');
+    expect(result).not.toContain('as before');
+  },
+);

@@ -1,7 +1,8 @@
-/** The life of a host that runs a database: the guide's heartbeat, a shutdown, the guide's order for replacing it, and its removal. */
+/** The life of a host that runs a database: the guide's heartbeat, the guide's order for replacing it, its removal and its shutdown. */
+import { spawn } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { pause } from '../../../src/main/lib/wait.js';
 import { REGISTRAR_IMAGE } from '../../../src/shared/capabilities/registrar/desired/image.js';
 import { commandLine } from '../../../src/shared/shell/quote.js';
@@ -9,7 +10,7 @@ import type { Topology } from '../../../src/shared/topology/types.js';
 import { guideExample } from '../../compatibility/applications/guide.js';
 import { remoteEngines } from '../support/compose.js';
 import { Computer } from '../support/computer.js';
-import { bareHosts, rangeDocument, rootScript } from '../support/range.js';
+import { bareHosts, outer, range, rangeDocument, rootScript } from '../support/range.js';
 import { ALL } from '../support/secured.js';
 import { afterEarlierTests, more } from '../support/steps.js';
 
@@ -73,7 +74,7 @@ more.describe('a host that runs a database', { timeout: LONG_MS }, () => {
   beforeAll(async () => {
     all = await rangeDocument({
       ...ALL,
-      dns: { containers: true, resolver: true },
+      dns: { containers: true, resolver: true, shortNames: false, search: [] },
       registerContainers: { fastChecks: true, variables: false },
     });
     await bareHosts(all);
@@ -182,5 +183,37 @@ more.describe('a host that runs a database', { timeout: LONG_MS }, () => {
     const { text } = await raftyard('apply', '--yes', '--lose-service', 'shop-db');
     expect(text).toContain('No healthy instance of shop-db remained when node3 left the cluster.');
     expect(text).not.toContain('as before');
+  });
+
+  it('keeps its name down for a watcher after a clean shutdown', async () => {
+    const datacenters = all.datacenters.map((one) => ({
+      ...one,
+      nodes: one.nodes
+        .filter(({ host }) => host !== NEW)
+        .map((node) => (node.host === OLD ? { ...node, role: 'client' as const } : node)),
+    }));
+    computer.write({ ...all, datacenters });
+    await raftyard('apply', '--yes');
+    await startDatabase(OLD);
+    await raftyard('lookup', 'shop-db', '--min-healthy', '1');
+    const words = ['--lang', 'en', 'watch', computer.file, '--vault-passphrase-file', computer.passphrase];
+    const watch = spawn(process.execPath, ['bin/raftyard.js', ...words], {
+      env: { ...process.env, RAFTYARD_HOME: computer.home },
+    });
+    onTestFinished(() => void watch.kill());
+    let printed = '';
+    watch.stdout.on('data', (data) => (printed += data));
+    await expect.poll(() => printed, SOON).toContain(all.name);
+    const host = outer.getContainer(range.hosts[1]?.container ?? '');
+    await on(OLD, 'systemd-run --on-active=1 systemctl poweroff');
+    await host.wait();
+    try {
+      await expect
+        .poll(() => printed, { ...SOON, timeout: 240_000 })
+        .toContain('service shop-db is down: its last instance');
+    } finally {
+      await host.start();
+      await expect.poll(() => on(OLD, 'docker info').then(Boolean, () => false), SOON).toBe(true);
+    }
   });
 });

@@ -34,10 +34,11 @@ beforeEach(() => {
 });
 afterEach(() => vi.restoreAllMocks());
 
-it('begins the plan with the service, and names it once', async () => {
+it('begins the plan with the service, and says how to accept its loss', async () => {
   const { out } = await raftyard(['plan', document]);
   expect(out.split('\n')[1]).toMatch(/^confirm service-lost: shop-db will stop answering/);
-  expect(out.match(/shop-db/g)).toHaveLength(1);
+  expect(out.match(/service-lost/g)).toHaveLength(1);
+  expect(out).toContain('apply with --lose-service shop-db.');
 });
 
 it.each<[string, string[] | null, string[], string]>([

@@ -20,6 +20,7 @@ import { changesHost } from '../../../shared/plan/step-kinds.js';
 import type { Plan, PlanIssue, Step } from '../../../shared/plan/types.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { PlannedChange } from '../../operations/cluster.js';
+import { howToAccept } from '../lost-services.js';
 import { similarLines } from './findings.js';
 import { phaseLines, RISK, summed } from './phases.js';
 import { type ColouredWord, cut, pad, type Style } from './style.js';
@@ -167,6 +168,8 @@ export function furtherIssues(checks: readonly HostCheck[], plan: Plan): ShownIs
   });
 }
 
+const isLoss = ({ code }: ShownIssue): boolean => code === 'service-lost';
+
 /** Returns the issues of the short form. Only notes are ever left out. */
 function shortIssues({ plan, request }: Shown, style: Style, { checks = [], noted }: Detail): ShownIssue[] {
   const isBlocked = blockingIssues(plan).length > 0;
@@ -200,7 +203,16 @@ export function planLines(planned: Shown, style: Style, detail: Detail): string[
     .filter(({ text, lasting }) => (lasting || hasSteps || hasPhases) && !told.has(style.say(text)))
     .map(({ text, lasting }) => (lasting ? style('yellow', text) : style.say(text)));
   const title = style('bold', request.title);
-  const leading = issueLines([...causes, ...consequences], style, verbose);
+  const acceptance = detail.isApplying === true ? undefined : howToAccept(plan);
+  const leading = [
+    ...issueLines([...causes, ...consequences.filter(isLoss)], style, verbose),
+    ...(acceptance === undefined ? [] : [`    ${style.say(acceptance)}`]),
+    ...issueLines(
+      consequences.filter((issue) => !isLoss(issue)),
+      style,
+      verbose,
+    ),
+  ];
   const parts = [
     ...(leading.length > 0 ? [[title, ...leading], outline] : [[title, ...outline]]),
     verbose ? checkLines(checks, style) : [],
