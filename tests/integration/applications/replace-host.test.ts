@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { pause } from '../../../src/main/lib/wait.js';
 import { REGISTRAR_IMAGE } from '../../../src/shared/capabilities/registrar/desired/image.js';
 import { commandLine } from '../../../src/shared/shell/quote.js';
@@ -69,7 +69,10 @@ more.describe('a host that runs a database', { timeout: LONG_MS }, () => {
     return (await logOf('client')).slice(length);
   }
   const clientSucceeds = () =>
-    expect.poll(async () => new Set((await logOf('client')).slice(-25)), SOON).toEqual(new Set(['order 1']));
+    vi.waitFor(
+      async () => expect(new Set((await logOf('client')).slice(-25))).toEqual(new Set(['order 1'])),
+      SOON,
+    );
 
   beforeAll(async () => {
     all = await rangeDocument({
