@@ -11,6 +11,7 @@ import {
 } from '../../../shared/plan/index.js';
 import {
   groupIssues,
+  isAboutServices,
   issuesToShow,
   type ShownIssue,
   statementsOf,
@@ -19,6 +20,7 @@ import { changesHost } from '../../../shared/plan/step-kinds.js';
 import type { Plan, PlanIssue, Step } from '../../../shared/plan/types.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { PlannedChange } from '../../operations/cluster.js';
+import { howToAccept } from '../lost-services.js';
 import { similarLines } from './findings.js';
 import { phaseLines, RISK, summed } from './phases.js';
 import { type ColouredWord, cut, pad, type Style } from './style.js';
@@ -166,6 +168,8 @@ export function furtherIssues(checks: readonly HostCheck[], plan: Plan): ShownIs
   });
 }
 
+const isLoss = ({ code }: ShownIssue): boolean => code === 'service-lost';
+
 /** Returns the issues of the short form. Only notes are ever left out. */
 function shortIssues({ plan, request }: Shown, style: Style, { checks = [], noted }: Detail): ShownIssue[] {
   const isBlocked = blockingIssues(plan).length > 0;
@@ -180,7 +184,7 @@ function shortIssues({ plan, request }: Shown, style: Style, { checks = [], note
 }
 
 /**
- * Returns what a plan changes, what is at risk, the notes on what to do next, and a summary line. With `verbose` or for one host, the steps
+ * Returns which services a plan interrupts, what it changes and risks, the notes on what to do next, and a summary line. With `verbose` or for one host, the steps
  * replace the phases. A blocked plan begins with its causes, and has no phases, because they were computed without whatever blocks it.
  */
 export function planLines(planned: Shown, style: Style, detail: Detail): string[] {
@@ -191,15 +195,26 @@ export function planLines(planned: Shown, style: Style, detail: Detail): string[
   const hasPhases = !hasSteps && !isBlocked && changeCount(plan) > 0;
   const issues = verbose ? plan.issues : shortIssues(planned, style, detail);
   const causes = issues.filter(({ severity }) => isBlocked && ['blocker', 'conflict'].includes(severity));
-  const others = issues.filter((issue) => !causes.includes(issue));
+  const consequences = issues.filter(isAboutServices);
+  const others = issues.filter((issue) => !causes.includes(issue) && !isAboutServices(issue));
   const told = new Set(causes.map(({ message }) => style.say(msg`${message}.`)));
   // An option can lift a blocker, so what cannot be undone is always shown.
   const outline = outlineOf(plan, lastMs)
     .filter(({ text, lasting }) => (lasting || hasSteps || hasPhases) && !told.has(style.say(text)))
     .map(({ text, lasting }) => (lasting ? style('yellow', text) : style.say(text)));
   const title = style('bold', request.title);
+  const acceptance = detail.isApplying === true ? undefined : howToAccept(plan);
+  const leading = [
+    ...issueLines([...causes, ...consequences.filter(isLoss)], style, verbose),
+    ...(acceptance === undefined ? [] : [`    ${style.say(acceptance)}`]),
+    ...issueLines(
+      consequences.filter((issue) => !isLoss(issue)),
+      style,
+      verbose,
+    ),
+  ];
   const parts = [
-    ...(isBlocked ? [[title, ...issueLines(causes, style, verbose)], outline] : [[title, ...outline]]),
+    ...(leading.length > 0 ? [[title, ...leading], outline] : [[title, ...outline]]),
     verbose ? checkLines(checks, style) : [],
     ...(hasSteps ? laneParts(plan, style, detail) : []),
     hasPhases ? phaseLines(plan, style, detail.columns) : [],
