@@ -65,7 +65,7 @@ module.exports = {
           // They deregister an instance with the registrar's operation, and check whether it would return.
           '^src/main/operations/(deregister|doctor-fix)/',
           '^src/main/operations/maintenance/instances/',
-          // It starts only a container that the registrar knows to have crashed.
+          // It judges a container by the registrar's readings, and restarts it through `redeploy`.
           '^src/main/operations/start-container/',
         ],
       },

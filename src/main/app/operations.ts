@@ -134,7 +134,7 @@ function tabOperations(shared: Shared, tab: Tab, questions: Questions, disconnec
     ...rangeHandlers(tasks, dialogs),
     ...new LabSession(tasks, tab).handlers(),
     ...live.handlers(),
-    ...logs.handlers(),
+    ...logs.handlers(dialogs),
     ...nodeHandlers(cluster, tasks, live.watched),
     ...startContainerHandlers(cluster, tasks, live.watched),
     ...maintenanceHandlers(cluster, tasks, live.watched),

@@ -1,6 +1,6 @@
 /** Commands that open a page at a task or an item. None changes a cluster: each ends at a dialog or a selection. */
 import { useDatacenter } from '../stores/datacenter.js';
-import { type KvTask, usePages } from '../stores/pages.js';
+import { type KvTask, type ShownLog, usePages } from '../stores/pages.js';
 import { useRun } from '../stores/run.js';
 import { type Dialog, useUi, type View } from '../stores/ui.js';
 
@@ -77,10 +77,12 @@ export function showLog(node?: string): void {
   open('logs');
 }
 
-/** Shows the log of a container in a drawer, on the current page. */
-export function showContainerLog(host: string, name: string): void {
-  usePages.setState({ logContainer: { host, name } });
+/** Shows the merged logs of containers in a drawer, on the current page. */
+export function showServiceLog(name: string, containers: ShownLog['containers']): void {
+  usePages.setState({ logContainer: { name, containers } });
 }
+
+export const showContainerLog = (host: string, name: string): void => showServiceLog(name, [{ host, name }]);
 
 /** Repeats the host checks of a plan with new logins, and shows the results. */
 export function checkHosts(): void {

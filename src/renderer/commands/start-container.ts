@@ -1,12 +1,15 @@
-/** Starts a crashed or stopped container, and follows it in a dialog until its name answers. */
+/** Starts, restarts or stops containers, and follows that in a dialog until their names answer. */
+import type { ListedContainer } from '../../shared/capabilities/registrar/live/containers.js';
 import type { Workload } from '../../shared/capabilities/registrar/live/workloads.js';
 import { type ErrorEnvelope, toEnvelope } from '../../shared/errors.js';
 import {
+  type ContainerRequest,
   type ContainerTarget,
   hasEnded,
   type NameAnswer,
   type Rival,
 } from '../../shared/operations/start-container/types.js';
+import { msg } from '../../shared/text/index.js';
 import { call, cancelTask, newTask } from '../lib/ipc.js';
 import { refreshHostContainers } from '../stores/host-containers.js';
 import { closeDialog, useUi } from '../stores/ui.js';
@@ -17,12 +20,13 @@ export type StartStep =
   | { readonly at: 'asking'; readonly rivals: readonly Rival[] }
   | { readonly at: 'waiting'; readonly wasRunning: boolean; readonly isWorker: boolean }
   | { readonly at: 'done'; readonly wasRunning: boolean; readonly answer: NameAnswer }
+  | { readonly at: 'stopped' }
   | { readonly at: 'failed'; readonly error: ErrorEnvelope };
 
 export interface StartDialog {
   readonly kind: 'start-container';
   readonly task: string;
-  readonly target: ContainerTarget;
+  readonly request: ContainerRequest;
   readonly step: StartStep;
 }
 
@@ -38,20 +42,39 @@ export function startableId({ state, crash, listed }: Workload): string | undefi
   return state === 'stopped' && listed !== undefined && hasEnded(listed.state) ? listed.id : undefined;
 }
 
-/** Closing the dialog cancels a start that has not happened yet. After the start, the result becomes a notification. */
-export function closeStart({ task, step }: StartDialog): void {
-  if (step.at === 'starting') cancelTask(task);
+/** Closing the dialog cancels a start that has not happened yet. Any other work goes on, and its result becomes a notification. */
+export function closeStart({ task, step, request }: StartDialog): void {
+  if (step.at === 'starting' && request.change === 'start') cancelTask(task);
   closeDialog();
 }
 
+export const startContainer = (target: ContainerTarget): Promise<void> =>
+  changeContainers({ change: 'start', targets: [target] });
+
+/** Returns the command that restarts those of the containers that run, if there are several. */
+export function restartAll(
+  containers: readonly (ListedContainer & ContainerTarget)[],
+): (() => void) | undefined {
+  const [first, ...more] = containers.flatMap(({ host, id, name, state }) =>
+    state === 'running' ? { host, id, name } : [],
+  );
+  if (first === undefined || more.length === 0) return undefined;
+  return () => void changeContainers({ change: 'restart', targets: [first, ...more] });
+}
+
 /** @param confirmed the reasons to ask that the user has seen */
-export async function startContainer(
-  target: ContainerTarget,
+export async function changeContainers(
+  request: ContainerRequest,
   confirmed: readonly Rival[] = [],
 ): Promise<void> {
   const task = newTask('start-container');
+  // The hosts before the last one have already been verified.
+  const target = request.targets.at(-1) ?? request.targets[0];
+  const refresh = (): void => {
+    for (const { host } of request.targets) refreshHostContainers(host);
+  };
   const open = (step: StartStep): void =>
-    useUi.getState().openDialog({ kind: 'start-container', task, target, step });
+    useUi.getState().openDialog({ kind: 'start-container', task, request, step });
   /** Returns false if the dialog has been closed. */
   const show = (step: StartStep): boolean => {
     const { dialog } = useUi.getState();
@@ -63,15 +86,19 @@ export async function startContainer(
   try {
     const result = await call('live:start-container', {
       task,
-      ...target,
+      ...request,
       confirmed: confirmed.map(({ key }) => key),
     });
     if (result.state === 'needs-confirmation') {
       show({ at: 'asking', rivals: result.rivals });
       return;
     }
+    if (result.state === 'stopped') {
+      if (!show({ at: 'stopped' })) notify(msg`The container ${target.name} was stopped.`, 'done');
+      return;
+    }
     const wasRunning = result.state === 'already-running';
-    refreshHostContainers(target.host);
+    refresh();
     show({ at: 'waiting', wasRunning, isWorker: confirmed.some(({ kind }) => kind === 'worker') });
     const answer = await call('live:await-container', { task: newTask('await-container'), ...target });
     if (!show({ at: 'done', wasRunning, answer }))
@@ -81,6 +108,6 @@ export async function startContainer(
     if (!show({ at: 'failed', error })) notifyError(cause);
     else if (error.code === 'cancelled') closeDialog();
   } finally {
-    refreshHostContainers(target.host);
+    refresh();
   }
 }

@@ -13,7 +13,7 @@ interface Logs {
   readonly paused: boolean;
   /** Number of lines received while paused. */
   readonly held: number;
-  /** Nodes whose log has ended, each with its error if it failed. */
+  /** The places whose log has ended, each with its error if it failed. */
   readonly ended: ReadonlyMap<string, ErrorEnvelope | undefined>;
   pause(on: boolean): void;
   clear(): void;
@@ -46,7 +46,7 @@ export function useLogs(places: readonly string[], kind: 'agent' | 'container', 
     for (const place of wanted === '' ? [] : wanted.split(',')) {
       const [within = '', name = ''] = place.split('/');
       const stream = newTask('logs');
-      streams.set(stream, name);
+      streams.set(stream, place);
       const started =
         kind === 'agent'
           ? call('logs:start', { stream, datacenter: within, node: name, ...request })

@@ -27,6 +27,12 @@ export type KvTask =
 /** Tasks that a command asks the page with their controls to begin. */
 type PageRequest = KvTask | 'all-secrets' | 'limit-hosts' | 'show-snippet';
 
+export interface ShownLog {
+  /** That of the only container, or of their service. */
+  readonly name: string;
+  readonly containers: readonly { readonly host: string; readonly name: string }[];
+}
+
 interface PagesStore {
   readonly request: PageRequest | null;
   /** Without a name: the first. */
@@ -41,8 +47,8 @@ interface PagesStore {
   readonly accessTab: 'applications' | 'keys';
   /** Nodes whose logs are merged; empty: all. */
   readonly logNodes: readonly string[];
-  /** The container whose log is shown in a drawer, until the user leaves the page. */
-  readonly logContainer: { readonly host: string; readonly name: string } | null;
+  /** The containers whose logs are shown in a drawer, until the user leaves the page. */
+  readonly logContainer: ShownLog | null;
 }
 
 const INITIAL: PagesStore = {

@@ -33,5 +33,9 @@ export const nodeChannels = {
     }),
   ),
   'logs:container': ask(z.strictObject({ stream: task, host: name, container: name, tail })),
+  /** Asks for a file, and writes the lines that the window shows. Returns null if the user cancels. */
+  'logs:save': ask(z.strictObject({ name, text: z.string().max(64 * 1024 * 1024) })).answers<{
+    readonly path: string;
+  } | null>(),
   'logs:stop': ask(z.strictObject({ stream: task })),
 };

@@ -8,7 +8,7 @@ import { type Message, msg } from '../text/index.js';
 import type { CheckStatus } from './types.js';
 
 const NODE_CHECK = '_node_maintenance';
-const SERVICE_CHECK = '_service_maintenance:';
+export const SERVICE_CHECK = '_service_maintenance:';
 /** Consul's default text if no reason was given. */
 const NO_REASON = /^Maintenance mode is enabled for this (node|service), but no reason was provided/;
 

@@ -1,10 +1,13 @@
 /** From a secured document to an application with a token, and a container that registers itself. */
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { Locator, Page } from 'playwright';
 import { beforeEach, expect } from 'vitest';
 import { FULLY_SECURED, removeHost, setField } from '../../../src/shared/topology/index.js';
 import { CONSUL, rangeDocument, rootScript } from '../../integration/support/range.js';
 import { afterEarlierTests, more } from '../../integration/support/steps.js';
 import { withSteadyLeader } from '../../support/shortcuts.js';
+import { temporaryFolder } from '../../support/temporary.js';
 import { findings } from '../axe.js';
 import { notifications } from '../desktop.js';
 import { appOnRange } from '../fixture.js';
@@ -153,6 +156,48 @@ it('marks two versions in the table, which works by keyboard', async ({ page, ma
   expect(await findings(page)).toEqual([]);
   await page.keyboard.press('Escape');
   await overview.cell('shop-jobs').and(page.locator(':focus')).waitFor();
+});
+
+it('merges the logs of replicas, and saves them', async ({ app, page, main }) => {
+  await onHost(`docker exec jobs1 sh -c 'echo first >/proc/1/fd/1'`);
+  await (await main.search('logs shop-jobs')).getByText('Logs of shop-jobs').click();
+  await page.getByTestId('log-lines').getByText('first').waitFor();
+  await page.getByTestId('log-lines').getByText('second').waitFor();
+  const file = join(temporaryFolder('raftyard-logs-'), 'jobs.log');
+  await app.answerSaveDialog(file);
+  await page.getByTestId('save-log').click();
+  await expect
+    .poll(() => readFile(file, 'utf8').catch(String))
+    .toMatch(/^\S+Z docker01 jobs2 second\n\S+Z docker01 jobs1 first\n$/);
+  await page.getByTestId('close-log').click();
+});
+
+it('restarts and stops a worker after a question, and records both', async ({ page, main, overview }) => {
+  const startedAt = () => onHost(`docker inspect -f '{{.State.StartedAt}}' jobs1`);
+  const before = await startedAt();
+  await (await main.search('restart jobs1')).getByText('Restart the container jobs1').click();
+  await startStep(page, 'asking').getByText('jobs1 will be down').waitFor();
+  expect(await startedAt()).toBe(before);
+  await page.getByTestId('start-anyway').click();
+  await startStep(page, 'waiting').waitFor();
+  expect(await startedAt()).not.toBe(before);
+  await page.getByTestId('close-start').click();
+
+  await overview.cell('shop-jobs').click();
+  await overview.panel.getByTestId('service-restart').waitFor();
+  await overview.panel.getByRole('button', { name: /docker01 jobs1/ }).click();
+  await overview.panel.getByTestId('container-stop').click();
+  await startStep(page, 'asking').getByText('jobs1 stays stopped').waitFor();
+  await page.getByTestId('start-anyway').click();
+  await startStep(page, 'stopped').waitFor();
+  expect(await stateOf('jobs1')).toMatch(/^exited/);
+  await page.getByTestId('close-start').click();
+  await page.getByTestId('close-panel').click();
+
+  await main.show('History');
+  for (const change of ['Restart', 'Stop'])
+    await page.getByText(`${change} the container jobs1 on docker01`).waitFor();
+  await main.show('Overview');
 });
 
 it('shows a stop without a refresh, and starts the container after a question', async ({

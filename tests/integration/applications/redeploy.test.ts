@@ -26,6 +26,7 @@ import {
   topology,
   versions,
 } from '../support/redeploy-cluster.js';
+import { restartOn } from '../support/restart-containers.js';
 import { changesLeft } from '../support/secured.js';
 import { afterEarlierTests, more } from '../support/steps.js';
 
@@ -56,6 +57,18 @@ it('ships a first release at once, and a second one in turns without losing a re
   const turns = (await Promise.all(HOSTS.map((host) => on(host, 'cat /tmp/began /tmp/ended')))).sort();
   const times = turns.flatMap((one) => one.split('\n'));
   expect(times).toEqual(times.toSorted());
+  await settled();
+});
+
+it('restarts two hosts’ instances for the window, without a question or a lost request', async () => {
+  const starts = () =>
+    Promise.all(HOSTS.map((host) => on(host, `docker inspect -f '{{.State.StartedAt}}' web`)));
+  const before = await starts();
+  const outcomes = await underRequests(topology, 'web.service.consul', 8087, async () => {
+    expect(await restartOn('web', ['docker02', 'docker03'])).toEqual({ state: 'started' });
+  });
+  expect(new Set(outcomes)).toEqual(new Set(['new']));
+  expect((await starts()).map((at, index) => at === before[index])).toEqual([true, false, false]);
   await settled();
 });
 

@@ -285,7 +285,7 @@ it('reports a worker as crashed only with proof, and gives the status only notes
 
   const target = { host: 'docker02', id: fails?.id ?? '', name: 'fails' };
   const start = (confirmed: string[]) =>
-    cluster.run('start-container', topology, { ...target, confirmed }, { signal });
+    cluster.run('start-container', topology, { change: 'start', targets: [target], confirmed }, { signal });
   expect(await start([])).toMatchObject({ state: 'needs-confirmation', rivals: [{ kind: 'worker' }] });
   expect(await start([`worker ${target.id}`])).toEqual({ state: 'started' });
 }, 120_000);

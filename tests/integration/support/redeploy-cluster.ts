@@ -45,7 +45,7 @@ docker run -d --name "$name" -p "$port:80" -l "SERVICE_NAME=\${name%-*}" -l "ver
   --entrypoint sh ${CONSUL} -c "sleep 1; $start; exec httpd -f -p 80 -h /www" >/dev/null
 `;
 
-const store = memoryStore();
+export const store = memoryStore();
 export const computer = new Computer();
 export let topology: Topology;
 export let secrets: ClusterSecrets;

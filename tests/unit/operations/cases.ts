@@ -207,7 +207,11 @@ export const CASES: { readonly [N in Name]: Case<RequestOf<N>> } = {
   'start-container': {
     request: () => {
       vi.spyOn(crashed, 'readCrashed').mockResolvedValue({ services: [], instances: [], hasCrashed: true });
-      return { host: 'docker02', id: 'a'.repeat(64), name: 'mailer', confirmed: [] };
+      return {
+        change: 'start',
+        targets: [{ host: 'docker02', id: 'a'.repeat(64), name: 'mailer' }],
+        confirmed: [],
+      };
     },
     locks: false,
     recordedAs: 'start',

@@ -145,7 +145,7 @@ it.each([
   [['a', 'b'], ['a'], true, 0],
 ])('with the instances %j and a confirmation of %j, asks: %s', async (keys, confirmed, asks, effects) => {
   const rivals = keys.map((key): Rival => ({ key, kind: 'instance', message: msg`${key}` }));
-  const { begin, confirmation } = define(topology, { ...TARGET, confirmed });
+  const { begin, confirmation } = define(topology, { change: 'start', targets: [TARGET], confirmed });
   const early = await begin?.({ runs: false, rivals }, undefined as never);
   expect(early?.ended).toEqual(asks ? { state: 'needs-confirmation', rivals } : undefined);
   // A production cluster asks for its name only once the start is to happen beside another instance.

@@ -1,4 +1,4 @@
-/** Finds the container that the user wants to start, and refuses any but an application's that has ended. */
+/** Finds the container that the user means, refuses any but an application's, and judges whether it can be started. */
 
 import { asRunning } from '../../../shared/capabilities/registrar/labels/as-running.js';
 import { readSettings } from '../../../shared/capabilities/registrar/labels/labels.js';
@@ -33,12 +33,13 @@ export function placeOf(topology: Topology, { host }: ContainerTarget): ReturnTy
   return place;
 }
 
-/** @throws RaftyardError conflict if the container is no longer what the user saw, usage if Raftyard never starts it */
-export function judgeTarget(
+type Containers = Awaited<ReturnType<typeof inspectContainers>>;
+
+/** @throws RaftyardError conflict if the container is no longer what the user saw, usage if it is not an application's own */
+export function findTarget(
   { host, id, name }: ContainerTarget,
-  { all, inspected, options, mappings, agent }: Awaited<ReturnType<typeof inspectContainers>>,
-  status: RegistrarStatus | undefined,
-): Target {
+  { all, inspected, mappings, agent }: Containers,
+) {
   const refusal = (code: 'conflict' | 'usage', message: Message, hint: Message): RaftyardError =>
     new RaftyardError(code, message, { host, hint });
   const index = mappings.findIndex((one) => one.id === id);
@@ -49,27 +50,40 @@ export function judgeTarget(
       mappings.some((one) => one.name === name)
         ? msg`another container has replaced ${name}`
         : msg`the container ${name} no longer exists`,
-      msg`Nothing was started.`,
+      msg`Nothing was changed.`,
     );
   if (name === agent || OWN_LABELS.some((label) => label in (run.Config.Labels ?? {})))
-    throw refusal('usage', msg`Raftyard manages ${name}`, msg`A plan starts Raftyard’s own containers.`);
+    throw refusal(
+      'usage',
+      msg`Raftyard manages ${name}`,
+      msg`Only a plan changes Raftyard’s own containers.`,
+    );
   if (isSwarmTask(container))
     throw refusal(
       'usage',
       msg`the container ${name} is a Swarm task`,
-      msg`Swarm replaces a task that has ended.`,
+      msg`Swarm starts and stops its tasks itself.`,
     );
+  return { run, container, mapping };
+}
+
+/** @throws RaftyardError conflict if the container cannot be started; as {@link findTarget} */
+export function judgeTarget(
+  target: ContainerTarget,
+  containers: Containers,
+  status: RegistrarStatus | undefined,
+): Target {
+  const { host, name } = target;
+  const { options, agent } = containers;
+  const { run, container, mapping } = findTarget(target, containers);
+  const conflict = (message: Message, hint: Message) =>
+    new RaftyardError('conflict', message, { host, hint });
   const crash = crashOf(mapping, run, status, agent);
   if (run.State.Restarting || (run.State.Running && crash !== undefined))
-    throw refusal(
-      'conflict',
-      msg`Docker is already restarting ${name}`,
-      msg`Its log should show why it keeps ending.`,
-    );
+    throw conflict(msg`Docker is already restarting ${name}`, msg`Its log should show why it keeps ending.`);
   if (run.State.Status === 'running') return 'running';
   if (!hasEnded(run.State.Status))
-    throw refusal(
-      'conflict',
+    throw conflict(
       msg`the container ${name} cannot be started`,
       msg`Raftyard starts only a container that has ended. This one is paused, or is being removed.`,
     );

@@ -1,31 +1,36 @@
-/** Starts an application's crashed or stopped container at the user's request. Raftyard does nothing else to such a container. */
+/** Starts, restarts or stops an application's containers at the user's request. Raftyard does nothing else to such a container. */
 
-import type {
-  ContainerTarget,
-  Rival,
-  StartResult,
+import {
+  type ContainerRequest,
+  type ContainerTarget,
+  type Rival,
+  type StartResult,
+  titleOf,
 } from '../../../shared/operations/start-container/types.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
-import { openCluster } from '../../engine/access/index.js';
+import { type ClusterAccess, openCluster } from '../../engine/access/index.js';
 import type { Operation } from '../../engine/runner/operation.js';
 import { withReadToken } from '../../engine/secrets/tokens.js';
-import { dockerError, dockerStatus } from '../../host/docker/errors.js';
+import type { Site } from '../../engine/types.js';
 import { withHost } from '../../host/with-host.js';
 import { placeOf, readCrashed } from './crashed.js';
+import { planRestart, planStop, type Turn } from './interruption.js';
 import { findRivals } from './rivals.js';
+import { readRunning, readSurroundings } from './running.js';
+import { askDocker, takeTurns } from './turns.js';
 
-interface StartRequest extends ContainerTarget {
+interface Request extends ContainerRequest {
   /** The keys of the rivals that the user has seen and confirmed. */
   readonly confirmed: readonly string[];
 }
 
 interface Review {
-  readonly runs: boolean;
+  /** The container to start is already running. */
+  readonly runs?: boolean;
   readonly rivals: readonly Rival[];
+  readonly turns?: readonly Turn[];
 }
-
-const NOT_MODIFIED = 304;
 
 const workerRisk = ({ id, name }: ContainerTarget): Rival => ({
   key: `worker ${id}`,
@@ -39,46 +44,52 @@ const stoppedRisk = ({ id, name }: ContainerTarget): Rival => ({
   message: msg`The container ${name} has not crashed. Someone may have stopped it on purpose.`,
 });
 
+async function reviewStart(access: ClusterAccess, target: ContainerTarget): Promise<Review> {
+  const { topology, context } = access;
+  const { host, node } = placeOf(topology, target);
+  const crashed = await withHost(host, context, (connection) => readCrashed(topology, target, connection));
+  if (crashed === 'running') return { runs: true, rivals: [] };
+  if (crashed === 'worker') return { rivals: [workerRisk(target)] };
+  const rivals = await findRivals(access, { id: target.id, node: node.name, ...crashed });
+  return { rivals: crashed.hasCrashed ? rivals : [stoppedRisk(target), ...rivals] };
+}
+
+async function review(access: ClusterAccess, { change, targets }: ContainerRequest): Promise<Review> {
+  if (change === 'start') return await reviewStart(access, targets[0]);
+  const hosts = await readRunning(access, targets);
+  const surroundings = await readSurroundings(access, hosts.flat());
+  return change === 'restart' ? planRestart(hosts, surroundings) : planStop(hosts, surroundings);
+}
+
 /** It takes no lock, because a crash must be repaired at once, also during an apply. */
-export function define(topology: Topology, request: StartRequest): Operation<Review, StartResult> {
-  const { id, name, confirmed } = request;
-  const place = placeOf(topology, request);
-  const { host } = place;
-  const title = msg`Start the container ${name} on ${host.name}`;
+export function define(topology: Topology, request: Request): Operation<Review, StartResult> {
+  const { change, targets, confirmed } = request;
+  const hosts = [...new Set(targets.map((target) => placeOf(topology, target).host.name))];
+  const title = titleOf(request);
   const mustAsk = ({ rivals }: Review): boolean => rivals.some(({ key }) => !confirmed.includes(key));
+  const accessOf = ({ context, secrets }: Site) => openCluster(topology, withReadToken(context, secrets));
   return {
-    // Like the start of an agent, a plain repair needs no name. A start beside another instance, or of a job, may do harm.
-    confirmation: (review) =>
-      review.rivals.length === 0 || mustAsk(review)
-        ? []
-        : [title, ...review.rivals.map((one) => one.message)],
+    // Like the start of an agent, a change that costs nothing needs no name.
+    confirmation: (found) =>
+      found.rivals.length === 0 || mustAsk(found) ? [] : [title, ...found.rivals.map((one) => one.message)],
     // Without a token the catalog is unknown, and the user is asked.
     secrets: (access) => access.forQueries(topology).catch(() => null),
-    prepare: async ({ context, secrets }) => {
-      const crashed = await withHost(host, context, (connection) =>
-        readCrashed(topology, request, connection),
+    prepare: (site) => review(accessOf(site), request),
+    begin: async (found) => {
+      if (found.runs) return { ended: { state: 'already-running' } };
+      return mustAsk(found) ? { ended: { state: 'needs-confirmation', rivals: found.rivals } } : undefined;
+    },
+    history: () => ({ operation: change, title, hosts }),
+    run: async ({ turns = [] }, site) => {
+      if (change !== 'start') {
+        await takeTurns(accessOf(site), change, turns);
+        return { state: change === 'stop' ? 'stopped' : 'started' };
+      }
+      const [target] = targets;
+      const hasStarted = await withHost(placeOf(topology, target).host, site.context, (connection) =>
+        askDocker(connection, 'start', target),
       );
-      if (crashed === 'running') return { runs: true, rivals: [] };
-      if (crashed === 'worker') return { runs: false, rivals: [workerRisk(request)] };
-      const access = openCluster(topology, withReadToken(context, secrets));
-      const rivals = await findRivals(access, { id, node: place.node.name, ...crashed });
-      return { runs: false, rivals: crashed.hasCrashed ? rivals : [stoppedRisk(request), ...rivals] };
+      return { state: hasStarted ? 'started' : 'already-running' };
     },
-    begin: async (review) => {
-      if (review.runs) return { ended: { state: 'already-running' } };
-      return mustAsk(review) ? { ended: { state: 'needs-confirmation', rivals: review.rivals } } : undefined;
-    },
-    history: () => ({ operation: 'start', title, hosts: [host.name] }),
-    run: (_review, { context }) =>
-      withHost(host, context, async (connection) => {
-        const docker = await connection.docker();
-        try {
-          await docker.getContainer(id).start();
-          return { state: 'started' };
-        } catch (error) {
-          if (dockerStatus(error) === NOT_MODIFIED) return { state: 'already-running' };
-          throw dockerError(host.name, msg`cannot start ${name}`, error);
-        }
-      }),
   };
 }

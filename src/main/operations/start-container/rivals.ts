@@ -17,9 +17,9 @@ interface Subject extends Crashed {
   readonly node: string;
 }
 
-interface Catalog {
+interface Catalog<Entry = Pick<HealthEntry, 'node' | 'id' | 'service'>> {
   readonly datacenter: string;
-  readonly instances: Reading<readonly Pick<HealthEntry, 'node' | 'id' | 'service'>[]>;
+  readonly instances: Reading<readonly Entry[]>;
 }
 
 const ALIVE = new Set(['running', 'restarting', 'paused']);
@@ -65,21 +65,23 @@ export function rivalsIn(
           message: msg`The containers on ${host} could not be read: ${problem}`,
         }),
       ),
-    ...catalogs.flatMap(({ datacenter, instances }): Rival | [] => {
-      const gap = gapOf(instances);
-      // Only a deny rule, which this Consul cannot report, could hide an instance.
-      if (gap === undefined || (instances.state === 'partial' && gap.cause === 'unsupported')) return [];
-      const message = msg`The catalog of ${datacenter} could not be read: ${gap.reason}`;
-      return { key: `catalog ${datacenter}`, kind: 'unread', message };
-    }),
+    ...catalogs.flatMap(unreadCatalog),
   ];
 }
 
-async function readCatalog(
+export function unreadCatalog({ datacenter, instances }: Catalog): Rival[] {
+  const gap = gapOf(instances);
+  // Only a deny rule, which this Consul cannot report, could hide an instance.
+  if (gap === undefined || (instances.state === 'partial' && gap.cause === 'unsupported')) return [];
+  const message = msg`The catalog of ${datacenter} could not be read: ${gap.reason}`;
+  return [{ key: `catalog ${datacenter}`, kind: 'unread', message }];
+}
+
+export async function readCatalog(
   access: ClusterAccess,
   datacenter: string,
   names: readonly string[],
-): Promise<Catalog> {
+): Promise<Catalog<HealthEntry>> {
   const read = access.query({ datacenter }, (agent) =>
     readListed(access, agent, { of: 'services', datacenter }, async (api) =>
       (await Promise.all(names.map((name) => api.serviceHealth(name)))).flat(),

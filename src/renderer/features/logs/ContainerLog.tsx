@@ -7,16 +7,16 @@ import { startableId, startContainer } from '../../commands/start-container.js';
 import { useSay } from '../../i18n/index.js';
 import { useDocument, validTopology } from '../../stores/document.js';
 import { useHostContainers } from '../../stores/host-containers.js';
-import { usePages } from '../../stores/pages.js';
+import { type ShownLog, usePages } from '../../stores/pages.js';
 import { useNodeWorkloads } from '../../stores/workloads.js';
 import { IconButton } from '../../ui/buttons.js';
-import { LogPane } from './LogPane.js';
+import { LogPane, MAX_LOGS } from './LogPane.js';
 import styles from './logs.module.css';
 
-/** Shows the log of a container in a drawer at the bottom of the page. */
+/** Shows the logs of a container or a service in a drawer at the bottom of the page. */
 export function ContainerLog() {
-  const container = usePages((state) => state.logContainer);
-  return container && <Drawer key={`${container.host}/${container.name}`} {...container} />;
+  const log = usePages((state) => state.logContainer);
+  return log && <Drawer key={`${log.containers[0]?.host}/${log.name}`} {...log} />;
 }
 
 /** Returns what is known about a container. Only its own host is read. */
@@ -29,15 +29,18 @@ function useWorkload(host: string, name: string) {
   return workloads.find(({ container }) => container === name);
 }
 
-function Drawer({ host, name }: { readonly host: string; readonly name: string }) {
+function Drawer({ name, containers }: ShownLog) {
   const say = useSay();
   const drawer = useRef<HTMLElement>(null);
   const [opener] = useState(() => document.activeElement);
   useEffect(() => drawer.current?.focus(), []);
-  const workload = useWorkload(host, name);
+  const host = containers[0]?.host ?? '';
+  const first = useWorkload(host, name);
+  const workload = containers.length === 1 ? first : undefined;
   const id = workload && startableId(workload);
   const canStart = id !== undefined;
-  const title = msg`Log of ${name} on ${host}`;
+  const title = containers.length === 1 ? msg`Log of ${name} on ${host}` : msg`Logs of ${name}`;
+  const sources = containers.slice(0, MAX_LOGS).map((one) => ({ within: one.host, name: one.name }));
   const close = (): void => {
     usePages.setState({ logContainer: null });
     if (opener instanceof HTMLElement) opener.focus();
@@ -53,7 +56,11 @@ function Drawer({ host, name }: { readonly host: string; readonly name: string }
     >
       <header>
         <strong className="truncate">{say(title)}</strong>
-        <span className="mono muted truncate">{workload?.listed?.image}</span>
+        <span className="mono muted truncate">
+          {sources.length < containers.length
+            ? say(msg`First ${MAX_LOGS} of ${containers.length} containers`)
+            : workload?.listed?.image}
+        </span>
         {canStart && (
           <Button
             size="compact-xs"
@@ -70,7 +77,7 @@ function Drawer({ host, name }: { readonly host: string; readonly name: string }
         </IconButton>
       </header>
       {/* The stream ends with the container, so a start needs a new one. */}
-      <LogPane key={String(canStart)} kind="container" sources={[{ within: host, name }]} title={title} />
+      <LogPane key={String(canStart)} kind="container" {...{ sources, title, name }} />
     </section>
   );
 }

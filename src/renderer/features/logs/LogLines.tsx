@@ -2,13 +2,12 @@ import { memo, useLayoutEffect, useRef, useState } from 'react';
 import { msg } from '../../../shared/text/index.js';
 import { useSay } from '../../i18n/index.js';
 import type { NodeLine } from '../../lib/merge-logs.js';
-import { machineOf } from '../../stores/machines.js';
 import styles from './logs.module.css';
 
 interface LogLinesProps {
   readonly lines: readonly NodeLine[];
-  /** The nodes whose logs are shown. Lines name their host if there are several. */
-  readonly nodes: readonly string[];
+  /** The name of each place whose log is shown. Lines begin with it if there are several. */
+  readonly names: ReadonlyMap<string, string>;
   readonly query: string;
   readonly wrap: boolean;
   readonly follow: boolean;
@@ -22,11 +21,12 @@ const NEAR_END_PX = 40;
 const NODE_COLOURS = 4;
 
 /** Shows the newest lines and follows the end until the user scrolls up. */
-export function LogLines({ lines, nodes, query, wrap, follow, empty, label }: LogLinesProps) {
+export function LogLines({ lines, names, query, wrap, follow, empty, label }: LogLinesProps) {
   const say = useSay();
   const box = useRef<HTMLElement>(null);
   const [atEnd, setAtEnd] = useState(true);
-  const width = Math.max(...nodes.map((node) => machineOf(node).length));
+  const places = [...names.keys()];
+  const width = Math.max(...[...names.values()].map(({ length }) => length));
   // Before the next scroll event, which would take lines that were just inserted for the user scrolling up.
   useLayoutEffect(() => {
     if (follow && atEnd && lines.length > 0) box.current?.scrollTo({ top: box.current.scrollHeight });
@@ -53,8 +53,8 @@ export function LogLines({ lines, nodes, query, wrap, follow, empty, label }: Lo
           key={line.number}
           line={line}
           query={query}
-          label={nodes.length > 1 ? machineOf(line.node).padEnd(width) : ''}
-          colour={nodes.indexOf(line.node) % NODE_COLOURS}
+          label={names.size > 1 ? (names.get(line.node) ?? '').padEnd(width) : ''}
+          colour={places.indexOf(line.node) % NODE_COLOURS}
         />
       ))}
     </section>

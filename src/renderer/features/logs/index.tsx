@@ -15,10 +15,8 @@ import { NodeActions } from '../../ui/NodeActions.js';
 import { PageBar } from '../../ui/PageBar.js';
 import { NotWatching } from '../../ui/parts.js';
 import { UnavailablePage } from '../../ui/Unavailable.js';
-import { LogPane } from './LogPane.js';
+import { LogPane, MAX_LOGS } from './LogPane.js';
 
-/** Each log is a stream over SSH. */
-const MAX_NODES = 16;
 /** An address has one log, whichever node is asked for. */
 const AT_ADDRESS = [{ datacenter: 'any', node: 'agent' }];
 
@@ -52,7 +50,7 @@ function Logs({ topology }: { readonly topology: Topology }) {
   const address = topology.connection?.address;
   const byNode = useCan('logs NODE');
   const agent = useLive(({ liveState }) => liveState?.connection?.agent);
-  const followed = !byNode ? AT_ADDRESS : chosen.length > 0 ? chosen : all.slice(0, MAX_NODES);
+  const followed = !byNode ? AT_ADDRESS : chosen.length > 0 ? chosen : all.slice(0, MAX_LOGS);
   const [only] = followed.length === 1 && byNode ? followed : [];
   return (
     <div className="view">
@@ -82,13 +80,13 @@ function Logs({ topology }: { readonly topology: Topology }) {
             clearable
             miw={260}
             maw={520}
-            maxValues={MAX_NODES}
+            maxValues={MAX_LOGS}
             aria-label={say(msg`Nodes`)}
             placeholder={say(
               chosen.length > 0
                 ? msg`Add a node`
-                : all.length > MAX_NODES
-                  ? msg`First ${MAX_NODES} of ${all.length} nodes`
+                : all.length > MAX_LOGS
+                  ? msg`First ${MAX_LOGS} of ${all.length} nodes`
                   : msg`All nodes`,
             )}
             data={all.map(({ node }) => ({ value: node, label: machineOf(node) }))}
@@ -102,6 +100,7 @@ function Logs({ topology }: { readonly topology: Topology }) {
         kind="agent"
         sources={followed.map(({ datacenter, node }) => ({ within: datacenter, name: node }))}
         title={msg`Agent log`}
+        name="consul"
       />
     </div>
   );

@@ -1,14 +1,20 @@
-/** Finds the containers of all hosts, by their names, services and images. */
-import { Container } from 'lucide-react';
+/** Finds the containers of all hosts, by their names, services and images, and what can be done to them. */
+import { Container, RotateCw, ScrollText, Square } from 'lucide-react';
 import { useMemo } from 'react';
-import type { ListedContainer } from '../../../shared/capabilities/registrar/live/containers.js';
+import { groupName, type ListedContainer } from '../../../shared/capabilities/registrar/live/containers.js';
+import { groupBy } from '../../../shared/group-by.js';
+import { titleOf } from '../../../shared/operations/start-container/types.js';
+import { msg } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
-import { showContainerLog } from '../../commands/pages.js';
+import { showContainerLog, showServiceLog } from '../../commands/pages.js';
+import { changeContainers, restartAll } from '../../commands/start-container.js';
 import { useDocument, validTopology } from '../../stores/document.js';
 import { useContainersOf } from '../../stores/host-containers.js';
 import { type Entry, indexOf, search } from './search.js';
 
-function containerEntry(host: string, { name, image, services, composeService }: ListedContainer): Entry {
+type Placed = ListedContainer & { readonly host: string };
+
+function containerEntry({ host, name, image, services, composeService }: Placed): Entry {
   return {
     group: 'container',
     icon: Container,
@@ -17,6 +23,37 @@ function containerEntry(host: string, { name, image, services, composeService }:
     aliases: [...services.map((service) => service.name), composeService ?? name],
     run: () => showContainerLog(host, name),
   };
+}
+
+function containerActions({ host, id, name, state, services }: Placed): Entry[] {
+  if (state !== 'running') return [];
+  return (['restart', 'stop'] as const).map((change) => {
+    const request = { change, targets: [{ host, id, name }] } as const;
+    return {
+      group: 'container',
+      icon: change === 'stop' ? Square : RotateCw,
+      title: titleOf(request),
+      synonyms: services.map((service) => service.name).join(' '),
+      run: () => void changeContainers(request),
+    };
+  });
+}
+
+function serviceActions([name, containers]: [string, Placed[]]): Entry[] {
+  if (containers.length < 2) return [];
+  const restart = restartAll(containers);
+  const logs = { icon: ScrollText, title: msg`Logs of ${name}`, run: () => showServiceLog(name, containers) };
+  const restarts = restart
+    ? [
+        {
+          icon: RotateCw,
+          title: msg`Restart all containers of ${name}`,
+          aliases: [msg`Restart ${name}`],
+          run: restart,
+        },
+      ]
+    : [];
+  return [logs, ...restarts].map((entry) => ({ group: 'container', ...entry }));
 }
 
 /** Returns the containers that match a query. The hosts are read once something is typed. */
@@ -29,12 +66,15 @@ export function useContainerMatches(query: string): readonly Entry[] {
   );
   const listings = useContainersOf(hosts);
   const index = useMemo(() => {
-    const entries = [...listings].flatMap(([host, listing]) =>
-      listing === 'failed'
-        ? []
-        : listing.containers.flatMap((container) => (container.own ? [] : containerEntry(host, container))),
+    const all = [...listings].flatMap(([host, listing]) =>
+      listing === 'failed' ? [] : listing.containers.flatMap((one) => (one.own ? [] : { ...one, host })),
     );
-    return indexOf(entries);
+    const services = groupBy(all, (one) => (one.services[0] ?? one.defines?.[0])?.name ?? groupName(one));
+    return indexOf([
+      ...all.map(containerEntry),
+      ...[...services].flatMap(serviceActions),
+      ...all.flatMap(containerActions),
+    ]);
   }, [listings]);
   return useMemo(() => search(index, query), [index, query]);
 }

@@ -1,16 +1,12 @@
 import { Button, Loader } from '@mantine/core';
 import type { ReactNode } from 'react';
-import type { NameAnswer, Rival } from '../../../shared/operations/start-container/types.js';
+import { type NameAnswer, type Rival, titleOf } from '../../../shared/operations/start-container/types.js';
 import { type Message, moreSimilar, msg } from '../../../shared/text/index.js';
 import { showContainerLog } from '../../commands/pages.js';
-import {
-  closeStart,
-  type StartDialog,
-  type StartStep,
-  startContainer,
-} from '../../commands/start-container.js';
+import { changeContainers, closeStart, type StartDialog } from '../../commands/start-container.js';
 import { useSay } from '../../i18n/index.js';
 import { byHost } from '../../lib/by-host.js';
+import { cancelTask } from '../../lib/ipc.js';
 import { useHosts } from '../../stores/machines.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { Dialog } from '../../ui/dialogs.js';
@@ -28,21 +24,42 @@ const TONES: Readonly<Record<NameAnswer['state'], Tone>> = {
 
 const SHOWN_RIVALS = 6;
 
-/** Shows the start of a container: the question about other instances, the wait, and whether its name answers. */
+const WORDS = {
+  start: {
+    confirm: msg`Start anyway`,
+    working: msg`Looking for other instances, and starting it…`,
+    done: msg`The container was started.`,
+  },
+  restart: {
+    confirm: msg`Restart anyway`,
+    working: msg`Restarting, one host after another. An instance first leaves DNS if another host can take its requests…`,
+    done: msg`The restart has finished.`,
+  },
+  stop: { confirm: msg`Stop`, working: msg`Working…`, done: msg`The container was stopped.` },
+};
+
+/** Shows the start, restart or stop of containers: the question, the wait, and whether the name answers. */
 export function StartContainerDialog(dialog: StartDialog) {
   const say = useSay();
-  const { target, step } = dialog;
-  const { host, name } = target;
+  const { request, step, task } = dialog;
+  const [{ host, name }] = request.targets;
   const close = (): void => closeStart(dialog);
   const isBefore = step.at === 'starting' || step.at === 'asking';
+  // After a failure, the log to read is that of the host that failed.
+  const failed =
+    step.at === 'failed' ? request.targets.find((one) => one.host === step.error.host) : undefined;
+  const cancel = (): void => {
+    cancelTask(task);
+    close();
+  };
   return (
-    <Dialog onClose={close} title={msg`Start the container ${name} on ${host}`}>
+    <Dialog onClose={close} title={titleOf(request)}>
       <div
         role="status"
         data-testid="start-container"
         data-step={step.at === 'done' ? step.answer.state : step.at}
       >
-        <Step step={step} />
+        <Step {...dialog} />
       </div>
       <div className="dialog-buttons">
         {!isBefore && (
@@ -50,24 +67,24 @@ export function StartContainerDialog(dialog: StartDialog) {
             label={msg`Logs`}
             onClick={() => {
               close();
-              showContainerLog(host, name);
+              showContainerLog(failed?.host ?? host, failed?.name ?? name);
             }}
             data-testid="started-logs"
           />
         )}
         <ActionButton
           label={isBefore ? msg`Cancel` : msg`Close`}
-          onClick={close}
+          onClick={isBefore ? cancel : close}
           data-autofocus
           data-testid="close-start"
         />
         {step.at === 'asking' && (
           <Button
             color="red"
-            onClick={() => void startContainer(target, step.rivals)}
+            onClick={() => void changeContainers(request, step.rivals)}
             data-testid="start-anyway"
           >
-            {say(msg`Start anyway`)}
+            {say(WORDS[request.change].confirm)}
           </Button>
         )}
       </div>
@@ -75,17 +92,19 @@ export function StartContainerDialog(dialog: StartDialog) {
   );
 }
 
-function Step({ step }: { readonly step: StartStep }) {
+function Step({ step, request: { change } }: StartDialog) {
+  const words = WORDS[change];
   if (step.at === 'failed') return <ErrorNote error={step.error} />;
-  if (step.at === 'asking') return <Question rivals={step.rivals} />;
+  if (step.at === 'asking')
+    return change === 'start' ? <Question rivals={step.rivals} /> : <Effects rivals={step.rivals} />;
+  if (step.at === 'stopped') return <Line mark={<Dot tone="muted" />} text={words.done} />;
   const busy = <Loader size={14} aria-hidden />;
-  if (step.at === 'starting')
-    return <Line mark={busy} text={msg`Looking for other instances, and starting it…`} />;
+  if (step.at === 'starting') return <Line mark={busy} text={words.working} />;
   return (
     <>
       <Line
         mark={<Dot tone="muted" />}
-        text={step.wasRunning ? msg`The container was already running.` : msg`The container was started.`}
+        text={step.wasRunning ? msg`The container was already running.` : words.done}
       />
       {step.at === 'waiting' ? (
         <Line
@@ -108,6 +127,12 @@ function Line({ mark, text }: { readonly mark: ReactNode; readonly text: Message
       <div>{withCode(sentence(byHost(text, hosts)))}</div>
     </div>
   );
+}
+
+function Effects({ rivals }: { readonly rivals: readonly Rival[] }) {
+  return rivals.map(({ key, kind, message }) => (
+    <Line key={key} mark={<Dot tone={kind === 'effect' ? 'warn' : 'muted'} />} text={message} />
+  ));
 }
 
 function Question({ rivals }: { readonly rivals: readonly Rival[] }) {

@@ -1,6 +1,5 @@
 /** What the Overview's panel and the inspector say about one container. */
-import { Group } from '@mantine/core';
-import { Play, TriangleAlert } from 'lucide-react';
+import { TriangleAlert } from 'lucide-react';
 import { Fragment } from 'react';
 import type {
   ContainerService,
@@ -16,13 +15,8 @@ import type { LiveState } from '../../../shared/live/index.js';
 import { verdictText } from '../../../shared/live/names/text.js';
 import type { JudgedInstance } from '../../../shared/live/names/types.js';
 import { serviceAddress } from '../../../shared/live/service-address.js';
-import { msg } from '../../../shared/text/index.js';
-import { showContainerLog } from '../../commands/pages.js';
-import { startableId, startContainer } from '../../commands/start-container.js';
 import { useSay } from '../../i18n/index.js';
 import { Address } from '../Address.js';
-import { ActionButton } from '../buttons.js';
-import { CrashButtons } from '../CrashButtons.js';
 import { Dot } from '../parts.js';
 import { useSentence } from '../problem-text.js';
 import { withCode } from '../with-code.js';
@@ -125,42 +119,5 @@ export function ContainerDetails({ container, host, node, datacenter, liveState,
       ))}
       <ContainerLabels container={container} host={host} />
     </div>
-  );
-}
-
-/** Shows Logs, and Start for a container that does not run. Start stands out only after a crash. */
-export function ContainerButtons({ host, workload }: { readonly host: string; readonly workload: Workload }) {
-  const say = useSay();
-  const { crash, listed } = workload;
-  if (crash !== undefined) return <CrashButtons host={host} container={crash} />;
-  if (listed === undefined) return null;
-  const [id, { name }] = [startableId(workload), listed];
-  return (
-    <Group gap={6} wrap="nowrap">
-      <LogsButton host={host} name={name} />
-      {id !== undefined && (
-        <ActionButton
-          label={msg`Start`}
-          size="compact-xs"
-          leftSection={<Play size={12} aria-hidden />}
-          aria-label={say(msg`Start ${name}`)}
-          onClick={() => void startContainer({ host, id, name })}
-          data-testid="stopped-start"
-        />
-      )}
-    </Group>
-  );
-}
-
-export function LogsButton({ host, name }: { readonly host: string; readonly name: string }) {
-  const say = useSay();
-  return (
-    <ActionButton
-      label={msg`Logs`}
-      size="compact-xs"
-      aria-label={say(msg`Logs of ${name}`)}
-      onClick={() => showContainerLog(host, name)}
-      data-testid="container-logs"
-    />
   );
 }

@@ -1,5 +1,5 @@
-/** What the window asks and learns when the user starts a container. */
-import type { Message } from '../../text/index.js';
+/** What the window asks and learns when the user starts, restarts or stops containers. */
+import { type Message, msg, nameList } from '../../text/index.js';
 
 /** Returns whether Docker can start a container in this state. */
 export const hasEnded = (dockerState: string): boolean =>
@@ -13,17 +13,32 @@ export interface ContainerTarget {
   readonly name: string;
 }
 
-/** A reason to ask first: another instance of one of the container's services, a place where one may run unseen, that it is a worker, which may be a job, or that it has not crashed. */
+export interface ContainerRequest {
+  readonly change: 'start' | 'restart' | 'stop';
+  /** Only a restart has several. */
+  readonly targets: readonly [ContainerTarget, ...ContainerTarget[]];
+}
+
+export function titleOf({ change, targets }: ContainerRequest): Message {
+  const [{ name, host }] = targets;
+  if (change === 'start') return msg`Start the container ${name} on ${host}`;
+  if (change === 'stop') return msg`Stop the container ${name} on ${host}`;
+  if (targets.length === 1) return msg`Restart the container ${name} on ${host}`;
+  const listOf = (key: 'name' | 'host') => nameList([...new Set(targets.map((one) => one[key]))]);
+  return msg`Restart ${listOf('name')} on ${listOf('host')}`;
+}
+
+/** A reason to ask first: an effect of a restart or a stop, another instance of one of the container's services, a place where one may run unseen, that it is a worker, which may be a job, or that it has not crashed. */
 export interface Rival {
   /** Identifies it in the user's confirmation. */
   readonly key: string;
-  readonly kind: 'instance' | 'unread' | 'worker' | 'stopped';
+  readonly kind: 'instance' | 'unread' | 'worker' | 'stopped' | 'effect';
   readonly message: Message;
 }
 
 export type StartResult =
-  | { readonly state: 'started' | 'already-running' }
-  /** Nothing was started. */
+  | { readonly state: 'started' | 'already-running' | 'stopped' }
+  /** Nothing was changed. */
   | { readonly state: 'needs-confirmation'; readonly rivals: readonly Rival[] };
 
 /** What became of a started container. `answers`: for a worker, it runs or has finished. `silent`: it runs, but its name does not lead to it. */

@@ -4,8 +4,12 @@ import { offersOf, withRunnableHints } from '../../../../shared/availability.js'
 import { toEnvelope } from '../../../../shared/errors.js';
 import type { LogLine } from '../../../../shared/ipc/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
+import type { Dialogs } from '../../../ipc/dialogs.js';
 import type { Outbox, SomeHandlers } from '../../../ipc/gateway.js';
 import type { ClusterOperations } from '../../../operations/cluster.js';
+import { writeFileAtomic } from '../../../store/atomic.js';
+import { cannotWrite } from '../../../store/file-error.js';
+import { fileName } from '../../export/ipc/index.js';
 import { agentLogs } from '../agent-log.js';
 import { type ContainerPlace, containerLogs } from '../container-log.js';
 
@@ -27,13 +31,20 @@ export class LogStreams {
     for (const stream of this.#streams.values()) stream.abort();
   }
 
-  handlers() {
+  handlers(dialogs: Pick<Dialogs, 'saveAs'>) {
     return {
       'logs:start': ({ stream, node, tail }) => {
         this.#logs(stream, this.watched(), node, tail);
       },
       'logs:container': ({ stream, tail, ...place }) => {
         this.#logs(stream, this.watched(), place, tail);
+      },
+      'logs:save': async ({ name, text }) => {
+        const path = await dialogs.saveAs(`${fileName(name)}.log`, 'log');
+        if (path === null) return null;
+        // Applications also log secrets.
+        await writeFileAtomic(path, text, 0o600).catch(cannotWrite(path));
+        return { path };
       },
       'logs:stop': ({ stream }) => {
         this.#streams.get(stream)?.abort();

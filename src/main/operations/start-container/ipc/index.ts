@@ -1,4 +1,4 @@
-/** Request handlers for the start of a crashed container. */
+/** Request handlers for starting, restarting and stopping containers. */
 
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { SomeHandlers } from '../../../ipc/gateway.js';

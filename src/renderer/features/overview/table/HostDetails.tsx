@@ -6,7 +6,7 @@ import { runCommand } from '../../../commands/commands.js';
 import { useSay } from '../../../i18n/index.js';
 import { byHost } from '../../../lib/by-host.js';
 import { ActionButton } from '../../../ui/buttons.js';
-import { LogsButton } from '../../../ui/container/ContainerDetails.js';
+import { LogsButton } from '../../../ui/container/ContainerButtons.js';
 import { Paged } from '../../../ui/Paged.js';
 import { useSentence } from '../../../ui/problem-text.js';
 import styles from './panel.module.css';

@@ -9,7 +9,7 @@ const TAIL = 12;
 export function LogTail({ host, name }: { readonly host: string; readonly name: string }) {
   const say = useSay();
   const { lines, ended } = useLogs([`${host}/${name}`], 'container', TAIL);
-  const error = ended.get(name);
+  const [error] = ended.values();
   const title = say(msg`Last lines of its log`);
   return (
     <div>

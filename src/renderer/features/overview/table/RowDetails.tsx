@@ -14,7 +14,8 @@ import { useDocument, validText } from '../../../stores/document.js';
 import { useIsShown } from '../../../stores/tabs.js';
 import { Address } from '../../../ui/Address.js';
 import { ActionButton } from '../../../ui/buttons.js';
-import { ContainerButtons, ContainerDetails } from '../../../ui/container/ContainerDetails.js';
+import { ContainerButtons, ServiceButtons } from '../../../ui/container/ContainerButtons.js';
+import { ContainerDetails } from '../../../ui/container/ContainerDetails.js';
 import { StateMark, toneOfState } from '../../../ui/container/StateMark.js';
 import { Paged } from '../../../ui/Paged.js';
 import { withCode } from '../../../ui/with-code.js';
@@ -51,6 +52,7 @@ export function RowDetails({ row, replicas, table, liveState }: RowDetailsProps)
   );
   return (
     <>
+      <ServiceButtons name={row.name} replicas={row.replicas} />
       {replicas.length > 1 && (
         <div data-testid="replicas">
           <Paged items={replicas} step={REPLICAS_AT_ONCE}>
@@ -82,16 +84,6 @@ export function RowDetails({ row, replicas, table, liveState }: RowDetailsProps)
           <div className="mono muted">{container?.image}</div>
           <div className="mono muted">{service && endpoint(service.address, service.port)}</div>
         </div>
-        {place.reading === 'failed' && (
-          <p className="muted">{say(msg`The containers on this host cannot be read.`)}</p>
-        )}
-        {!service && !crash && row.address && <Address {...row.address} />}
-        {container && <ContainerDetails {...{ container, host, node, datacenter, liveState, workloads }} />}
-        {container?.state === 'running' && isInView && <Resolving node={node} id={container.id} />}
-        {stale && <Stale node={node} instance={stale} />}
-        {container && isInView && (
-          <LogTail key={`${container.id} ${container.state}`} host={host} name={name} />
-        )}
         <div className={styles.buttons}>
           <ContainerButtons host={host} workload={replica} />
           {isInCatalog && (
@@ -102,6 +94,16 @@ export function RowDetails({ row, replicas, table, liveState }: RowDetailsProps)
             />
           )}
         </div>
+        {place.reading === 'failed' && (
+          <p className="muted">{say(msg`The containers on this host cannot be read.`)}</p>
+        )}
+        {!service && !crash && row.address && <Address {...row.address} />}
+        {container && <ContainerDetails {...{ container, host, node, datacenter, liveState, workloads }} />}
+        {container?.state === 'running' && isInView && <Resolving node={node} id={container.id} />}
+        {stale && <Stale node={node} instance={stale} />}
+        {container && isInView && (
+          <LogTail key={`${container.id} ${container.state}`} host={host} name={name} />
+        )}
       </div>
     </>
   );

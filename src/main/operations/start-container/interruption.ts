@@ -1,0 +1,170 @@
+/** Decides how running containers are restarted or stopped, and what the user must be told first. Pure. */
+
+import { isDnsName } from '../../../shared/capabilities/registrar/labels/mapping.js';
+import type { ContainerTarget, Rival } from '../../../shared/operations/start-container/types.js';
+import { type Message, msg, nameList } from '../../../shared/text/index.js';
+
+/** A running container, as its host reports it. */
+export interface Running extends ContainerTarget {
+  readonly node: string;
+  readonly datacenter: string;
+  /** The name under which it is expected if it has no service. */
+  readonly group: string;
+  readonly instances: readonly Pick<Listed, 'id' | 'service' | 'tags'>[];
+  /** Its host has Raftyard's `redeploy`, and a registrar that runs. */
+  readonly canRedeploy: boolean;
+  /** Docker deletes it when it stops. */
+  readonly isRemovedOnStop: boolean;
+  /** The running containers that use its network. */
+  readonly dependents: readonly string[];
+}
+
+/** An instance in the catalog. */
+export interface Listed {
+  readonly datacenter: string;
+  readonly node: string;
+  readonly id: string;
+  readonly service: string;
+  readonly tags: readonly string[];
+}
+
+/** The containers of one host, which are restarted or stopped together. */
+export interface Turn {
+  readonly containers: readonly [Running, ...Running[]];
+  /** Absent if Docker is asked directly. `last`: one of the services has no other healthy instance. */
+  readonly redeploy?: { readonly services: readonly string[]; readonly last: boolean };
+}
+
+export interface Interruption {
+  readonly turns: readonly Turn[];
+  readonly rivals: readonly Rival[];
+}
+
+export interface Surroundings {
+  /** They pass all their checks. */
+  readonly healthy: readonly Listed[];
+  readonly inMaintenance: readonly Listed[];
+  /** Why a catalog could not be read. Its services may then have more instances. */
+  readonly unread: readonly Rival[];
+  isExpected(name: string, datacenter: string): boolean;
+}
+
+const effect = (key: string, message: Message): Rival => ({ key, kind: 'effect', message });
+const lower = (name: string): string => name.toLowerCase();
+const distinct = (names: readonly string[]): string[] => [...new Set(names)];
+
+/** Returns the names that lead to an instance: that of its service, and one for each tag. */
+const namesOf = ({ service, tags }: Running['instances'][number]): string[] => [
+  service,
+  ...tags.filter(isDnsName).map((tag) => `${tag}.${service}`),
+];
+
+const belongsTo = (containers: readonly Running[], one: Listed): boolean =>
+  containers.some(
+    ({ node, datacenter, instances }) =>
+      one.datacenter === datacenter && one.node === node && instances.some(({ id }) => id === one.id),
+  );
+
+/** Returns the names of the containers that none of the other instances answers for. A lost service stands for its tags. */
+function lostNames(containers: readonly Running[], others: readonly Listed[]): string[] {
+  const lost = containers.flatMap(({ datacenter, instances }) => {
+    const kept = others.flatMap((one) => (one.datacenter === datacenter ? namesOf(one).map(lower) : []));
+    return instances.flatMap((one) =>
+      kept.includes(lower(one.service))
+        ? namesOf(one).filter((name) => !kept.includes(lower(name)))
+        : one.service,
+    );
+  });
+  return distinct(lost);
+}
+
+function networkEffects({ id, name, dependents }: Running): Rival[] {
+  if (dependents.length === 0) return [];
+  const message = msg`These containers use the network of ${name}, and lose it until you restart them too: ${nameList(dependents)}.`;
+  return [effect(`network ${id}`, message)];
+}
+
+function restartEffects(
+  { containers, redeploy }: Turn,
+  others: readonly Listed[],
+  isKnown: boolean,
+): Rival[] {
+  const [{ host }] = containers;
+  const workers = containers.flatMap(({ name, instances }) => (instances.length === 0 ? name : []));
+  const lost = isKnown ? lostNames(containers, others) : [];
+  const isUnprotected = redeploy === undefined && workers.length < containers.length && lost.length === 0;
+  return [
+    ...[...lost, ...workers].map((name) =>
+      effect(`down ${host} ${name}`, msg`${name} will be down until it has started again on ${host}.`),
+    ),
+    ...(isUnprotected
+      ? [effect(`direct ${host}`, msg`Requests that reach ${host} during the restart will fail.`)]
+      : []),
+    ...containers.flatMap(networkEffects),
+  ];
+}
+
+/** Hosts without a healthy instance go first, because the others can rely on them once their redeploy has passed. */
+export function planRestart(
+  hosts: readonly Turn['containers'][],
+  { healthy, inMaintenance, unread }: Surroundings,
+): Interruption {
+  const serves = (containers: readonly Running[]): boolean =>
+    healthy.some((one) => belongsTo(containers, one));
+  const serving = [...healthy];
+  const turns: Turn[] = [];
+  const effects: Rival[] = [];
+  for (const containers of hosts.toSorted((a, b) => Number(serves(a)) - Number(serves(b)))) {
+    const [{ node, datacenter, canRedeploy }] = containers;
+    const instances = containers.flatMap((container) => container.instances);
+    const services = distinct(instances.map(({ service }) => service));
+    // A redeploy withdraws all of the host's instances, so a replica on the same host does not protect it.
+    const elsewhere = serving.filter((one) => one.node !== node);
+    const unserved = lostNames(containers, elsewhere).filter((name) => services.includes(name));
+    const wouldBeRefused = inMaintenance.some((one) => belongsTo(containers, one));
+    const isProtected = canRedeploy && !wouldBeRefused && unserved.length < services.length;
+    const turn = { containers, ...(isProtected && { redeploy: { services, last: unserved.length > 0 } }) };
+    const others = isProtected ? elsewhere : serving.filter((one) => !belongsTo(containers, one));
+    turns.push(turn);
+    effects.push(...restartEffects(turn, others, unread.length === 0));
+    if (isProtected) serving.push(...instances.map((one) => ({ ...one, node, datacenter })));
+  }
+  return { turns, rivals: [...effects, ...unread] };
+}
+
+/** A stop always asks. */
+export function planStop(hosts: readonly Turn['containers'][], surroundings: Surroundings): Interruption {
+  const { healthy, unread, isExpected } = surroundings;
+  const containers = hosts.flat();
+  const others = healthy.filter((one) => !belongsTo(containers, one));
+  const lost = unread.length === 0 ? lostNames(containers, others) : [];
+  const expected = containers.flatMap(({ instances, group, datacenter }) =>
+    (instances.length > 0 ? instances.map(({ service }) => service) : [group]).filter((name) =>
+      isExpected(name, datacenter),
+    ),
+  );
+  const ownEffect = ({ id, name, isRemovedOnStop }: Running): Rival =>
+    effect(
+      `stop ${id}`,
+      isRemovedOnStop
+        ? msg`Docker will delete the container ${name} with its anonymous volumes, because it was started with --rm.`
+        : msg`The container ${name} stays stopped until you start it. Its data is kept.`,
+    );
+  return {
+    turns: hosts.map((ofHost) => ({ containers: ofHost })),
+    rivals: [
+      ...lost.map((name) =>
+        effect(`last ${name}`, msg`${name} will be down: it has no other healthy instance.`),
+      ),
+      ...distinct(expected).map((name) =>
+        effect(
+          `expected ${name}`,
+          msg`The document expects ${name}, so a shortfall is reported as a problem.`,
+        ),
+      ),
+      ...containers.flatMap(networkEffects),
+      ...containers.map(ownEffect),
+      ...unread,
+    ],
+  };
+}

@@ -1,0 +1,93 @@
+/** Reads what a restart or a stop must know: the containers, and the other instances of their services. Changes nothing. */
+
+import { redeployPath } from '../../../shared/capabilities/registrar/desired/paths.js';
+import { REDEPLOY_MARK } from '../../../shared/capabilities/registrar/desired/redeploy.js';
+import { groupName } from '../../../shared/capabilities/registrar/live/containers.js';
+import { RaftyardError } from '../../../shared/errors.js';
+import { groupBy } from '../../../shared/group-by.js';
+import { SERVICE_CHECK } from '../../../shared/live/maintenance.js';
+import type { ContainerTarget } from '../../../shared/operations/start-container/types.js';
+import { visibleIn } from '../../../shared/reading.js';
+import { msg } from '../../../shared/text/index.js';
+import { isExpected } from '../../../shared/values/expected.js';
+import { inspectContainers } from '../../capabilities/registrar/containers.js';
+import { composeNames } from '../../capabilities/registrar/crashes.js';
+import { registrarHealth } from '../../capabilities/registrar/health.js';
+import type { ClusterAccess } from '../../engine/access/index.js';
+import type { HostConnection } from '../../host/types.js';
+import { withHost } from '../../host/with-host.js';
+import { findTarget, placeOf } from './crashed.js';
+import type { Running, Surroundings, Turn } from './interruption.js';
+import { readCatalog, unreadCatalog } from './rivals.js';
+
+async function canRedeployOn({ topology }: ClusterAccess, node: string, connection: HostConnection) {
+  if (topology.registerContainers === undefined) return false;
+  const [{ state }, { code }] = await Promise.all([
+    registrarHealth(topology, node, connection),
+    // A user's own file of that name is never run.
+    connection.exec(['grep', '-qs', REDEPLOY_MARK, redeployPath(topology.workdir)], { root: 'if-possible' }),
+  ]);
+  return state === 'running' && code === 0;
+}
+
+/** @throws RaftyardError conflict if a container no longer runs; as {@link findTarget} */
+function readHost(
+  access: ClusterAccess,
+  [first, ...more]: readonly [ContainerTarget, ...ContainerTarget[]],
+): Promise<Turn['containers']> {
+  const { topology, context } = access;
+  const { host, node, datacenter } = placeOf(topology, first);
+  return withHost(host, context, async (connection) => {
+    const [containers, canRedeploy] = await Promise.all([
+      inspectContainers(topology, node.name, connection),
+      canRedeployOn(access, node.name, connection),
+    ]);
+    const running = (target: ContainerTarget): Running => {
+      const { run, mapping } = findTarget(target, containers);
+      const { id, name } = target;
+      if (!run.State.Running || run.State.Paused)
+        throw new RaftyardError('conflict', msg`the container ${name} is not running`, { host: host.name });
+      const itsNetwork = [`container:${id}`, `container:${name}`];
+      return {
+        ...target,
+        node: node.name,
+        datacenter: datacenter.name,
+        group: groupName({ name, ...composeNames(run) }),
+        instances: mapping.services.map(({ ID, Name, Tags }) => ({ id: ID, service: Name, tags: Tags })),
+        canRedeploy,
+        isRemovedOnStop: run.HostConfig.AutoRemove === true,
+        dependents: containers.all
+          .filter(
+            ({ State, HostConfig }) => State.Running && itsNetwork.includes(HostConfig.NetworkMode ?? ''),
+          )
+          .map(({ Name }) => Name.slice(1)),
+      };
+    };
+    return [running(first), ...more.map(running)];
+  });
+}
+
+/** Returns the containers by host. They are read anew, because the window's state may be old. */
+export const readRunning = (access: ClusterAccess, targets: readonly ContainerTarget[]) =>
+  Promise.all([...groupBy(targets, ({ host }) => host).values()].map((ofHost) => readHost(access, ofHost)));
+
+export async function readSurroundings(
+  access: ClusterAccess,
+  containers: readonly Running[],
+): Promise<Surroundings> {
+  const catalogs = await Promise.all(
+    [...groupBy(containers, ({ datacenter }) => datacenter)].flatMap(([datacenter, own]) => {
+      const services = new Set(own.flatMap(({ instances }) => instances.map(({ service }) => service)));
+      return services.size === 0 ? [] : readCatalog(access, datacenter, [...services]);
+    }),
+  );
+  const all = catalogs.flatMap(({ datacenter, instances }) =>
+    (visibleIn(instances) ?? []).map((one) => ({ ...one, datacenter })),
+  );
+  return {
+    healthy: all.filter(({ checks }) => checks.every(({ status }) => status === 'passing')),
+    inMaintenance: all.filter(({ checks }) => checks.some(({ check }) => check.startsWith(SERVICE_CHECK))),
+    unread: catalogs.flatMap(unreadCatalog),
+    isExpected: (name, datacenter) => isExpected(access.topology.expect, name, datacenter),
+  };
+}
