@@ -5,6 +5,7 @@ import {
   type ApplicationHealth,
   afterExpected,
   applicationHealthOf,
+  failureParts,
   healthyTitle,
   qualifiedHealth,
 } from './application-health.js';
@@ -97,7 +98,8 @@ export function stateOf({ watch, summary, error }: KnownCluster): {
   if (summary.unknown === true) return { tone: 'warn', text: afterExpected(expected, msg`health unknown`) };
   if (!summary.healthy) return { tone: 'bad', text: afterExpected(expected, msg`unhealthy`) };
   const qualified = qualifiedHealth(summary.applications);
-  if (qualified !== undefined) return { tone: expected?.some(isUnmet) ? 'bad' : 'warn', text: qualified };
+  const hasFailure = expected?.some(isUnmet) || failureParts(summary.applications).length > 0;
+  if (qualified !== undefined) return { tone: hasFailure ? 'bad' : 'warn', text: qualified };
   return summary.findings.length > 0
     ? { tone: 'warn', text: msg`${healthyTitle(expected)}, with warnings` }
     : { tone: 'good', text: healthyTitle(expected) };

@@ -1,8 +1,8 @@
 import { useDocumentVisibility } from '@mantine/hooks';
 import { useState } from 'react';
-import { stateText } from '../../../../shared/capabilities/registrar/live/state-text.js';
 import { detailsOf, type Table } from '../../../../shared/capabilities/registrar/live/table-choice.js';
 import type { Replica, TableRow } from '../../../../shared/capabilities/registrar/live/table-rows.js';
+import { replicaText } from '../../../../shared/capabilities/registrar/live/table-text.js';
 import type { LiveState } from '../../../../shared/live/index.js';
 import { msg } from '../../../../shared/text/index.js';
 import { endpoint } from '../../../../shared/values/index.js';
@@ -63,7 +63,7 @@ export function RowDetails({ row, replicas, table, liveState }: RowDetailsProps)
                 onClick={() => setChosenKey(other.key)}
               >
                 <StateMark state={other.state} />
-                <span className="visually-hidden">{say(stateText(other))}</span>
+                <span className="visually-hidden">{say(replicaText(other))}</span>
                 <span className="truncate">
                   {other.place.host} <span className="muted">{other.container ?? other.instance}</span>
                 </span>
@@ -76,7 +76,7 @@ export function RowDetails({ row, replicas, table, liveState }: RowDetailsProps)
       <div className={styles.part} data-testid={`container-${name}`} data-refused={container?.refused}>
         <div>
           <div className={`${styles.state} ${toneOfState(state)}`}>
-            <StateMark state={state} size={15} /> <strong>{say(stateText(replica))}</strong>
+            <StateMark state={state} size={15} /> <strong>{say(replicaText(replica))}</strong>
           </div>
           <div className="muted">{say(msg`${name} on ${host}`)}</div>
           <div className="mono muted">{container?.image}</div>
