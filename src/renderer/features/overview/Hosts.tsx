@@ -126,7 +126,13 @@ function Row({ node, state, current, liveState }: RowProps) {
               <Dot tone={HOST_WORDS[hostState].tone} /> {say(HOST_WORDS[hostState].text)}
             </span>
           </td>
-          {figures === undefined ? <td colSpan={FIGURES.length} /> : <Figures {...figures} />}
+          {figures === undefined ? (
+            <td colSpan={FIGURES.length} className="muted">
+              {!isLost && say(msg`Not read{#host}`)}
+            </td>
+          ) : (
+            <Figures {...figures} />
+          )}
         </>
       )}
       <td>
