@@ -18,8 +18,8 @@ import type {
   ListedContainer,
 } from '../../../shared/capabilities/registrar/live/containers.js';
 import { oneLine } from '../../../shared/clean.js';
-import { OWN_LABELS } from '../../../shared/desired/own-containers.js';
 import { type FailureState, stillRuns } from '../../../shared/live/failure.js';
+import { mayBeWorker } from '../../../shared/live/workers.js';
 import { type Message, msg, plural, type Text, utcText } from '../../../shared/text/index.js';
 import { defined } from '../../../shared/values/defined.js';
 
@@ -72,12 +72,7 @@ export interface Failure extends Omit<ContainerCrash, 'cause'> {
   readonly restarts?: number;
 }
 
-/** Returns false for Raftyard's own containers, and for those of `docker compose run`. */
-export function mayBeWorker(labels: Labels): boolean {
-  const isOwn = Object.keys(labels ?? {}).some((key) => OWN_LABELS.includes(key));
-  const isOneOff = labels?.['com.docker.compose.oneoff']?.toLowerCase() === 'true';
-  return !isOwn && !isOneOff;
-}
+export { mayBeWorker };
 
 /** Returns true for `docker run -it`, and for a shell that waits for `docker attach`. Its exit code is that of the last command typed. */
 function isInteractive({ Config, Path = '', Args = [] }: Run): boolean {

@@ -3,7 +3,7 @@ import type { Readable } from 'node:stream';
 import { z } from 'zod';
 import { stateOf } from '../../../shared/live/failure.js';
 import type { LiveProblem } from '../../../shared/live/types.js';
-import { mayBeWorker } from '../../capabilities/registrar/crashes.js';
+import { mayBeWorker } from '../../../shared/live/workers.js';
 import type { HostLink } from '../../engine/observe/link.js';
 import { isOverSocket } from '../../host/docker/client.js';
 import { chunksOf, LineSplitter } from '../../host/docker/stream.js';
