@@ -18,8 +18,8 @@ import type {
   ListedContainer,
 } from '../../../shared/capabilities/registrar/live/containers.js';
 import { oneLine } from '../../../shared/clean.js';
+import { mayBeWorker } from '../../../shared/desired/workers.js';
 import { type FailureState, stillRuns } from '../../../shared/live/failure.js';
-import { mayBeWorker } from '../../../shared/live/workers.js';
 import { type Message, msg, plural, type Text, utcText } from '../../../shared/text/index.js';
 import { defined } from '../../../shared/values/defined.js';
 

@@ -1,9 +1,9 @@
 /** Wakes the background watch when Docker reports that a container may have failed. Consul's servers know nothing of a worker. */
 import type { Readable } from 'node:stream';
 import { z } from 'zod';
+import { mayBeWorker } from '../../../shared/desired/workers.js';
 import { stateOf } from '../../../shared/live/failure.js';
 import type { LiveProblem } from '../../../shared/live/types.js';
-import { mayBeWorker } from '../../../shared/live/workers.js';
 import type { HostLink } from '../../engine/observe/link.js';
 import { isOverSocket } from '../../host/docker/client.js';
 import { chunksOf, LineSplitter } from '../../host/docker/stream.js';

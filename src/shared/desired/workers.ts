@@ -1,5 +1,5 @@
 /** Tells the containers of applications from others by their labels. Pure. */
-import { OWN_LABELS } from '../desired/own-containers.js';
+import { OWN_LABELS } from './own-containers.js';
 
 /** Returns false for Raftyard's own containers, and for those of `docker compose run`. */
 export function mayBeWorker(labels: Readonly<Record<string, string>> | undefined): boolean {
