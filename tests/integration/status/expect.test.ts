@@ -1,10 +1,14 @@
 /** What a document expects, in all commands, on a real Consul that is connected by address. */
+import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
+import { promisify } from 'node:util';
 import { beforeAll, expect, it, onTestFinished } from 'vitest';
+import { commandLine } from '../../../src/shared/shell/quote.js';
+import { guideScript } from '../../compatibility/applications/guide.js';
 import { cli, opened, started } from '../../support/by-address.js';
 import { type PlainConsul, plainConsul } from '../../support/plain-consul.js';
 import { temporaryFolder } from '../../support/temporary.js';
@@ -83,4 +87,15 @@ more.it('is read again by a running watch, and followed by the live view', { tim
   await expect.poll(states, SOON).toEqual(['down', 'up']);
   status = 200;
   await expect.poll(watch.output, SOON).toContain(`resolved: ${site} is down`);
+});
+
+more.it('is required by the guide’s script for reboots', async () => {
+  const program = commandLine([process.execPath, resolve('bin/raftyard.js')]);
+  const script = `raftyard() { ${program} "$@"; }\n${guideScript('restart')}`;
+  const env = { ...process.env, RAFTYARD_HOME: join(folder, 'home') };
+  const withoutHosts = () => promisify(execFile)('sh', ['-c', script], { cwd: folder, env });
+  expecting();
+  await expect(withoutHosts()).rejects.toMatchObject({ stderr: 'Add expect to the document.\n' });
+  expecting({ service: 'web' });
+  expect((await withoutHosts()).stdout).toContain('1 of 1 service up');
 });
