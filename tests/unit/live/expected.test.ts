@@ -2,8 +2,9 @@
 import { describe, expect, it } from 'vitest';
 import { styleIn } from '../../../src/main/cli/print/style.js';
 import { statusLines } from '../../../src/main/features/status/cli/print.js';
-import { healthOf } from '../../../src/renderer/ui/health.js';
 import { runningNow } from '../../../src/shared/capabilities/registrar/live/running-now.js';
+import { headlineOf } from '../../../src/shared/doctor/headline.js';
+import { problemRows } from '../../../src/shared/doctor/overview.js';
 import { type Evidence, PENDING } from '../../../src/shared/live/evidence.js';
 import type { ExpectedContainer, SiteVisit } from '../../../src/shared/live/expected/evidence.js';
 import { Alerts, type ObservedCheck, statusOf } from '../../../src/shared/live/index.js';
@@ -210,7 +211,22 @@ it.each<[string, string, string, Evidence]>([
 ])('is titled "%s"', (title, headline, tone, seen) => {
   const liveState = liveStateOf(seen);
   expect(statusLines(statusOf(liveState), styleIn('en', false))[0]).toBe(`shop: ${title}`);
-  expect(healthOf({ liveState, watching: true, hostPresence: 'present' }, english, String)).toMatchObject({
+  const diagnosis = problemRows(liveState, {
+    hostOf: new Map(),
+    wasEdited: () => false,
+    wasRemoved: () => false,
+    expected: new Set(),
+    offers: () => seen.offers,
+  });
+  const context = {
+    diagnosis,
+    crashCount: 0,
+    listsNodes: true,
+    say: english,
+    time: String,
+    machineOf: String,
+  };
+  expect(headlineOf({ liveState, watching: true, hostPresence: 'present' }, context)).toMatchObject({
     text: headline || title,
     tone,
   });

@@ -67,7 +67,7 @@ function ExpectDialog({ onClose }: { onClose(): void }) {
     attempt(() => {
       if (!isValid) return;
       useDocument.getState().edit((text) => setField(text, ['expect'], entries));
-      notify(msg`Added expect to the document. Save it; no apply is needed.`);
+      notify(msg`Added expect to the document. It takes effect at once.`);
       onClose();
     });
   return (
