@@ -115,6 +115,18 @@ describe('a wait for a session', () => {
     expect(await lost).toBeUndefined();
   });
 
+  it('lets only one request follow nine closed sessions, until sshd has answered it', async () => {
+    const { budget } = full();
+    await vi.advanceTimersByTimeAsync(10_000);
+    while (budget.takeUnwanted() !== undefined);
+    for (const slot of budget.taken) budget.releaseSoon(slot, () => undefined);
+    for (const _ of [1, 2, 3]) void budget.take('command');
+    await vi.advanceTimersByTimeAsync(500);
+    expect(budget.taken).toHaveLength(1);
+    budget.noteRequest()();
+    expect(budget.taken).toHaveLength(3);
+  });
+
   it('tries the default limit again after ten seconds, and gives up after a minute', async () => {
     const { budget } = full();
     const waits = times(9, () => budget.take('command'));

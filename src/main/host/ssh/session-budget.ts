@@ -21,12 +21,15 @@ interface Waiter {
   readonly settle: (outcome: Slot | undefined) => void;
 }
 
-/** One below sshd's default MaxSessions. */
-const DEFAULT_LIMIT = 9;
+const DEFAULT_MAX_SESSIONS = 10;
+/** The last session is for the request whose answer shows that sshd has freed the closed ones. */
+const DEFAULT_LIMIT = DEFAULT_MAX_SESSIONS - 1;
 /** A lower limit is forgotten after this time, because a busy sshd can also refuse a session that it is about to have room for. */
 const LOWER_LIMIT_MS = 10_000;
 /** sshd frees a session only after it has handled everything that arrived with the close, including a request for the next one. */
 const FREEING_MS = 50;
+/** A busy sshd takes longer, so a closed session counts against its default until a later one has opened, or for this time. */
+const SLOW_FREEING_MS = 2000;
 /** How long running commands may hold up the queue before an idle session has to make room. */
 const PATIENCE_MS = 1000;
 const CHECK_MS = 100;
@@ -37,6 +40,7 @@ const isLasting = ({ use }: Pick<Slot, 'use'>): boolean => use === 'relay' || us
 
 export class SessionBudget {
   readonly #slots = new Set<Slot>();
+  readonly #maybeNotFreed = new Set<Slot>();
   readonly #waiters = new Set<Waiter>();
   #limit = DEFAULT_LIMIT;
   #forgetLimit: NodeJS.Timeout | undefined;
@@ -68,7 +72,7 @@ export class SessionBudget {
 
   /** Returns a slot for a session that is opened ahead of need, if one is free and nobody waits. */
   takeUnwanted(): Slot | undefined {
-    return this.#waiters.size === 0 && this.#slots.size < this.#limit ? this.#add('command') : undefined;
+    return this.#waiters.size === 0 && this.#hasRoom() ? this.#add('command') : undefined;
   }
 
   /** Waits for a slot; undefined if the signal aborts, or if none becomes free in time. */
@@ -92,9 +96,20 @@ export class SessionBudget {
   releaseSoon(slot: Slot, freed: () => void): void {
     slot.use = 'command';
     setTimeout(() => {
+      this.#maybeNotFreed.add(slot);
+      setTimeout(() => this.#maybeNotFreed.delete(slot), SLOW_FREEING_MS).unref();
       this.release(slot);
       freed();
     }, FREEING_MS).unref();
+  }
+
+  /** Returns the function to call when sshd has answered the request that is sent now. */
+  noteRequest(): () => void {
+    const closedBefore = [...this.#maybeNotFreed];
+    return () => {
+      for (const slot of closedBefore) this.#maybeNotFreed.delete(slot);
+      this.#serve();
+    };
   }
 
   release(slot: Slot): void {
@@ -116,6 +131,11 @@ export class SessionBudget {
     for (const { settle } of this.#waiters) settle(undefined);
   }
 
+  #hasRoom(): boolean {
+    const { size } = this.#slots;
+    return size < this.#limit && size + this.#maybeNotFreed.size < DEFAULT_MAX_SESSIONS;
+  }
+
   #add(use: SessionUse): Slot {
     const slot = { use };
     this.#slots.add(slot);
@@ -128,7 +148,7 @@ export class SessionBudget {
 
   #serve(): void {
     for (const { use, since, settle } of this.#waiters) {
-      if (this.#slots.size < this.#limit && this.allows(use)) {
+      if (this.#hasRoom() && this.allows(use)) {
         this.#lastProgress = performance.now();
         settle(this.#add(use));
       } else if (performance.now() - since > LONGEST_WAIT_MS) settle(undefined);

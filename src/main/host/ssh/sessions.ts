@@ -175,6 +175,7 @@ class Sessions {
     const began = performance.now();
     const { taken } = this.#budget;
     const earlier = taken.slice(0, taken.indexOf(slot));
+    const noteAnswer = this.#budget.noteRequest();
     return new Promise<Session>((resolve, reject) => {
       // Throws synchronously if the connection is already closed; that rejects too.
       this.client.exec(command, (error, channel) => {
@@ -188,6 +189,7 @@ class Sessions {
         channel.once(CLOSED_BY_HOST, () => this.#budget.releaseSoon(slot, () => this.#refill()));
         slot.giveUp = () => (slot.use === 'reusable' ? closeIfIdle(channel) : Boolean(channel.destroy()));
         resolve(session);
+        noteAnswer();
         // The first session has only now shown that the host is distant.
         this.#refill();
       });
