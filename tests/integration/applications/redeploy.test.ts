@@ -112,7 +112,7 @@ more.it('finishes a release under sudo whose terminal is lost', async () => {
 
 more.it('fails a release that listens nowhere, although docker-proxy passes its check', async () => {
   // Docker serves a port on IPv6 through its proxy if the container has only IPv4.
-  await on('docker03', 'ip addr replace fd00:115::13/128 dev lo');
+  await on('docker03', 'sysctl -q net.ipv6.conf.lo.disable_ipv6=0; ip addr replace fd00:115::13/128 dev lo');
   const run = (start: string) =>
     redeploy(
       'docker03',
