@@ -13,38 +13,36 @@ import { useLive } from '../stores/live.js';
 import { liveNode } from './nodes.js';
 
 /** Returns whether a node was added since the document was opened or applied. */
-function isNew(at: NodeRef): boolean {
-  const datacenter = useDocument.getState().shown.draft.datacenters[at.datacenter];
-  const { name = '' } = datacenter?.nodes[at.node] ?? {};
+function isAdded(name: string | undefined): boolean {
   const { topology } = useApplied.getState();
-  const live = useLive.getState();
-  const found = liveNode(live.liveState, { datacenter: datacenter?.name ?? '', node: name });
   // A document that was opened with errors has no applied version.
-  const isAdded = topology?.datacenters.every(({ nodes }) => nodes.every((one) => one.name !== name));
-  return (
-    (isAdded ?? useDocument.getState().path === null) &&
-    (found === undefined || nodePresence(live, found) !== 'present')
-  );
+  if (topology === undefined) return useDocument.getState().path === null;
+  return topology.datacenters.every(({ nodes }) => nodes.every((one) => one.name !== name));
 }
 
-const nodeAt = ({ datacenter, node }: NodeRef) =>
-  useDocument.getState().shown.draft.datacenters[datacenter]?.nodes[node];
-
-const followsHost = (at: NodeRef): boolean => nodeAt(at)?.name === nodeAt(at)?.host && isNew(at);
+/** Returns whether a node has its host's name, and is not deployed yet. */
+function followsHost(at: NodeRef): boolean {
+  const datacenter = useDocument.getState().shown.draft.datacenters[at.datacenter];
+  const { name = '', host } = datacenter?.nodes[at.node] ?? {};
+  const live = useLive.getState();
+  const found = liveNode(live.liveState, { datacenter: datacenter?.name ?? '', node: name });
+  return name === host && isAdded(name) && (found === undefined || nodePresence(live, found) !== 'present');
+}
 
 /** Returns the clients that a deployed node may replace, by their hosts: adding a host draws one, although the host may be meant for a move. */
 export function replaceableClients(moving: NodeRef): ReadonlyMap<string | undefined, NodeRef> {
   const { datacenters } = useDocument.getState().shown.draft;
   const clients = datacenters.flatMap(({ nodes }, datacenter) =>
     nodes.flatMap(({ name, host, role, services, grouped }, node) =>
-      role === 'client' && name === host && services.length === 0 && !grouped
+      role === 'client' && name === host && services.length === 0 && !grouped && isAdded(name)
         ? [[host, { datacenter, node }] as const]
         : [],
     ),
   );
   // The selection holds the node's index, which the removal of an earlier entry would change.
   const isLater = (at: NodeRef): boolean => at.datacenter !== moving.datacenter || at.node > moving.node;
-  return new Map(isNew(moving) ? [] : clients.filter(([, at]) => isLater(at) && isNew(at)));
+  const isDeployed = !isAdded(datacenters[moving.datacenter]?.nodes[moving.node]?.name);
+  return new Map(isDeployed ? clients.filter(([, at]) => isLater(at)) : []);
 }
 
 function namedAfter(text: string, at: NodeRef, host: string): string {

@@ -166,7 +166,7 @@ export function outlineOf(plan: Plan, lastMs?: number, hasHostLines = false): re
     ...hostLine(lost, msg`Deletes the daily snapshots on ${nameList(lost)}: this cannot be undone.`, true),
     ...line(
       hasHostLines ? [...emptied, ...lost] : [],
-      msg`What this plan deletes cannot be brought back.`,
+      msg`The deletions above cannot be undone.`,
       true,
     ),
     ...(issues.some(({ code }) => code === 'upgrade')

@@ -46,7 +46,6 @@ withSpareHost(
     await main.show('Topology');
     await page.getByTestId('palette-client').press('Enter');
     await canvas.node('node1').click({ position: { x: 12, y: 12 } });
-    await inspector.unfold();
     await inspector.open('host');
     await page.getByLabel('Host', { exact: true }).and(page.locator('input')).click();
     await page.getByRole('option', { name: 'docker02 · replaces its new client' }).click();

@@ -144,7 +144,12 @@ function IssueRow({ issue, others, children }: IssueProps & { readonly children:
   const hint = choices === undefined && issue.code !== 'node-leaves' ? issue.hint : undefined;
   const { statements, similar } = statementsOf([issue, ...others]);
   return (
-    <li className={styles.issue} data-severity={issue.severity} data-testid={`issue-${issue.code}`}>
+    <li
+      className={styles.issue}
+      data-severity={issue.severity}
+      data-outage={issue.leaving !== undefined}
+      data-testid={`issue-${issue.code}`}
+    >
       <Icon size={16} aria-hidden className={styles.issueIcon} />
       <div className={styles.issueBody}>
         {statements.map(({ host, hosts = host, message }) => (
