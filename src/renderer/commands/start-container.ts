@@ -1,8 +1,9 @@
 /** Starts, restarts or stops containers, and follows that in a dialog until their names answer. */
 import type { ListedContainer } from '../../shared/capabilities/registrar/live/containers.js';
+import { isLost, type Replica } from '../../shared/capabilities/registrar/live/table-rows.js';
 import type { Workload } from '../../shared/capabilities/registrar/live/workloads.js';
 import { type ErrorEnvelope, toEnvelope } from '../../shared/errors.js';
-import { isStartable } from '../../shared/live/failure.js';
+import { isStartable, stateOf } from '../../shared/live/failure.js';
 import {
   type ContainerRequest,
   type ContainerTarget,
@@ -43,6 +44,29 @@ export function startableId({ state, crash, listed }: Workload): string | undefi
   return state === 'stopped' && listed !== undefined && hasEnded(listed.state) ? listed.id : undefined;
 }
 
+type Change = ContainerRequest['change'];
+
+/** In the table, a workload comes with the state of its host. */
+export type PlacedWorkload = Workload & { readonly place?: Pick<Replica['place'], 'state'> };
+
+/** Returns how a container can be interrupted. One that loops is also listed as running between its crashes. */
+export function changesOfListed({
+  state,
+  crash,
+}: Pick<ListedContainer, 'state' | 'crash'>): readonly Change[] {
+  if (state === 'restarting' || crash?.cause === 'restart-loop') return ['stop'];
+  return state === 'running' ? ['restart', 'stop'] : [];
+}
+
+/** Returns what can be done to a workload's container. What was last known of a lost host allows nothing. */
+export function changesOf(workload: PlacedWorkload): readonly Change[] {
+  const { place, crash, listed } = workload;
+  if (place !== undefined && isLost(place)) return [];
+  if (startableId(workload) !== undefined) return ['start'];
+  if (crash !== undefined && stateOf(crash) === 'looping') return ['stop'];
+  return listed === undefined ? [] : changesOfListed(listed);
+}
+
 /** Closing the dialog cancels a start that has not happened yet. Any other work goes on, and its result becomes a notification. */
 export function closeStart({ task, step, request }: StartDialog): void {
   if (step.at === 'starting' && request.change === 'start') cancelTask(task);
@@ -52,13 +76,9 @@ export function closeStart({ task, step, request }: StartDialog): void {
 export const startContainer = (target: ContainerTarget): Promise<void> =>
   changeContainers({ change: 'start', targets: [target] });
 
-/** Returns the command that restarts those of the containers that run, if there are several. */
-export function restartAll(
-  containers: readonly (ListedContainer & ContainerTarget)[],
-): (() => void) | undefined {
-  const [first, ...more] = containers.flatMap(({ host, id, name, state }) =>
-    state === 'running' ? { host, id, name } : [],
-  );
+/** Returns the command that restarts the containers, if there are several. */
+export function restartAll(containers: readonly ContainerTarget[]): (() => void) | undefined {
+  const [first, ...more] = containers.map(({ host, id, name }) => ({ host, id, name }));
   if (first === undefined || more.length === 0) return undefined;
   return () => void changeContainers({ change: 'restart', targets: [first, ...more] });
 }

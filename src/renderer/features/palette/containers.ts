@@ -7,7 +7,7 @@ import { titleOf } from '../../../shared/operations/start-container/types.js';
 import { msg } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
 import { showContainerLog, showServiceLog } from '../../commands/pages.js';
-import { changeContainers, restartAll } from '../../commands/start-container.js';
+import { changeContainers, changesOfListed, restartAll } from '../../commands/start-container.js';
 import { useDocument, validTopology } from '../../stores/document.js';
 import { useContainersOf } from '../../stores/host-containers.js';
 import { type Entry, indexOf, search } from './search.js';
@@ -25,9 +25,9 @@ function containerEntry({ host, name, image, services, composeService }: Placed)
   };
 }
 
-function containerActions({ host, id, name, state, services }: Placed): Entry[] {
-  if (state !== 'running') return [];
-  return (['restart', 'stop'] as const).map((change) => {
+function containerActions(container: Placed): Entry[] {
+  const { host, id, name, services } = container;
+  return changesOfListed(container).map((change) => {
     const request = { change, targets: [{ host, id, name }] } as const;
     return {
       group: 'container',
@@ -41,7 +41,7 @@ function containerActions({ host, id, name, state, services }: Placed): Entry[] 
 
 function serviceActions([name, containers]: [string, Placed[]]): Entry[] {
   if (containers.length < 2) return [];
-  const restart = restartAll(containers);
+  const restart = restartAll(containers.filter((one) => changesOfListed(one).includes('restart')));
   const logs = { icon: ScrollText, title: msg`Logs of ${name}`, run: () => showServiceLog(name, containers) };
   const restarts = restart
     ? [

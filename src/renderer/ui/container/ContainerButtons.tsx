@@ -2,26 +2,39 @@
 import { Group } from '@mantine/core';
 import { Play, RotateCw, Square } from 'lucide-react';
 import type { Replica } from '../../../shared/capabilities/registrar/live/table-rows.js';
-import type { Workload } from '../../../shared/capabilities/registrar/live/workloads.js';
 import { msg } from '../../../shared/text/index.js';
 import { showContainerLog, showServiceLog } from '../../commands/pages.js';
-import { changeContainers, restartAll, startableId, startContainer } from '../../commands/start-container.js';
+import {
+  changeContainers,
+  changesOf,
+  type PlacedWorkload,
+  restartAll,
+  startContainer,
+} from '../../commands/start-container.js';
 import { useSay } from '../../i18n/index.js';
 import { ActionButton } from '../buttons.js';
 import { CrashButtons } from '../CrashButtons.js';
 
-/** Shows Logs, with Restart and Stop, or with Start for a container that does not run. Start stands out only after a crash. */
-export function ContainerButtons({ host, workload }: { readonly host: string; readonly workload: Workload }) {
+/** Shows Logs, and what the container's state allows. Start stands out only after a crash. */
+export function ContainerButtons({
+  host,
+  workload,
+}: {
+  readonly host: string;
+  readonly workload: PlacedWorkload;
+}) {
   const say = useSay();
   const { crash, listed } = workload;
-  if (crash !== undefined) return <CrashButtons host={host} container={crash} />;
-  if (listed === undefined) return null;
-  const { id, name } = listed;
+  const changes = changesOf(workload);
+  if (crash !== undefined && changes.includes('start')) return <CrashButtons host={host} container={crash} />;
+  const container = crash ?? listed;
+  if (container === undefined) return null;
+  const { id, name } = container;
   const targets = [{ host, id, name }] as const;
   return (
     <Group gap={6} wrap="nowrap">
       <LogsButton host={host} name={name} />
-      {startableId(workload) !== undefined && (
+      {changes.includes('start') && (
         <ActionButton
           label={msg`Start`}
           size="compact-xs"
@@ -31,29 +44,32 @@ export function ContainerButtons({ host, workload }: { readonly host: string; re
           data-testid="stopped-start"
         />
       )}
-      {listed.state === 'running' && (
-        <>
-          <ActionButton
-            label={msg`Restart`}
-            size="compact-xs"
-            leftSection={<RotateCw size={12} aria-hidden />}
-            aria-label={say(msg`Restart ${name}`)}
-            onClick={() => void changeContainers({ change: 'restart', targets })}
-            data-testid="container-restart"
-          />
-          <ActionButton
-            label={msg`Stop`}
-            size="compact-xs"
-            leftSection={<Square size={12} aria-hidden />}
-            aria-label={say(msg`Stop ${name}`)}
-            onClick={() => void changeContainers({ change: 'stop', targets })}
-            data-testid="container-stop"
-          />
-        </>
+      {changes.includes('restart') && (
+        <ActionButton
+          label={msg`Restart`}
+          size="compact-xs"
+          leftSection={<RotateCw size={12} aria-hidden />}
+          aria-label={say(msg`Restart ${name}`)}
+          onClick={() => void changeContainers({ change: 'restart', targets })}
+          data-testid="container-restart"
+        />
+      )}
+      {changes.includes('stop') && (
+        <ActionButton
+          label={msg`Stop`}
+          size="compact-xs"
+          leftSection={<Square size={12} aria-hidden />}
+          aria-label={say(msg`Stop ${name}`)}
+          onClick={() => void changeContainers({ change: 'stop', targets })}
+          data-testid="container-stop"
+        />
       )}
     </Group>
   );
 }
+
+const containersOf = (replicas: readonly Replica[]) =>
+  replicas.flatMap(({ listed, place }) => (listed ? { ...listed, host: place.host } : []));
 
 /** Shows nothing for a single container, whose own buttons do the same. */
 export function ServiceButtons({
@@ -63,9 +79,9 @@ export function ServiceButtons({
   readonly name: string;
   readonly replicas: readonly Replica[];
 }) {
-  const containers = replicas.flatMap(({ listed, place }) => (listed ? { ...listed, host: place.host } : []));
+  const containers = containersOf(replicas);
   if (containers.length < 2) return null;
-  const restart = restartAll(containers);
+  const restart = restartAll(containersOf(replicas.filter((one) => changesOf(one).includes('restart'))));
   return (
     <Group gap={6}>
       <ActionButton

@@ -45,7 +45,7 @@ const { compare } = new Intl.Collator('en', { numeric: true });
 const isStopped = ({ state }: Workload): boolean => state === 'stopped';
 
 const isExcused = ({ state }: Workload): boolean => state === 'stopped' || state === 'muted';
-const isLost = ({ state }: Place): boolean => state === 'unreachable';
+export const isLost = ({ state }: Pick<Place, 'state'>): boolean => state === 'unreachable';
 
 function replicasAt(place: Place): Replica[] {
   return place.workloads.map((workload, index) => ({
