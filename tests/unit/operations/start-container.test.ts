@@ -5,6 +5,7 @@ import { judgeContainer, judgeLookup } from '../../../src/main/operations/start-
 import { judgeTarget } from '../../../src/main/operations/start-container/crashed.js';
 import { define } from '../../../src/main/operations/start-container/definition.js';
 import { rivalsIn } from '../../../src/main/operations/start-container/rivals.js';
+import { runningIn } from '../../../src/main/operations/start-container/running.js';
 import { mappingOptions } from '../../../src/shared/capabilities/registrar/desired/container.js';
 import { mapContainers } from '../../../src/shared/capabilities/registrar/labels/mapping.js';
 import type {
@@ -31,7 +32,7 @@ interface Found extends Partial<Omit<ContainerInspectInfo['State'], 'Health'>> {
   readonly requested?: boolean;
 }
 
-function verdict({ labels = { SERVICE_NAME: 'db' }, requested = false, Id, Name, ...state }: Found): string {
+function hostWith({ labels = { SERVICE_NAME: 'db' }, requested = false, Id, Name, ...state }: Found) {
   const base = container('db', { labels });
   const State = {
     Status: 'exited',
@@ -56,12 +57,19 @@ function verdict({ labels = { SERVICE_NAME: 'db' }, requested = false, Id, Name,
   const exit = { at: Date.parse(State.StartedAt) + 1, requested, code: State.ExitCode, streak: 1 };
   const status = { startedAt: 0, writtenAt: 0, services: 0, containers: {}, exits: { [one.Id]: exit } };
   const all = [one as unknown as ContainerInspectInfo];
+  const mappings = mapContainers([one], options);
+  return { containers: { all, inspected: [one], options, agent: 'consul01', mappings }, status };
+}
+
+it('knows the services of a container that is stopped between two of its starts', () => {
+  const { containers } = hostWith({ Status: 'restarting', Running: true, Restarting: true });
+  expect(runningIn(containers, TARGET).instances).toMatchObject([{ id: 'node1:db:80', service: 'db' }]);
+});
+
+function verdict(state: Found): string {
+  const { containers, status } = hostWith(state);
   try {
-    const found = judgeTarget(
-      TARGET,
-      { all, inspected: [one], options, agent: 'consul01', mappings: mapContainers([one], options) },
-      status,
-    );
+    const found = judgeTarget(TARGET, containers, status);
     return typeof found === 'string'
       ? found
       : `${found.hasCrashed ? '' : 'stopped '}${found.services} ${found.instances}`;

@@ -33,7 +33,7 @@ export function placeOf(topology: Topology, { host }: ContainerTarget): ReturnTy
   return place;
 }
 
-type Containers = Awaited<ReturnType<typeof inspectContainers>>;
+export type Containers = Awaited<ReturnType<typeof inspectContainers>>;
 
 /** @throws RaftyardError conflict if the container is no longer what the user saw, usage if it is not an application's own */
 export function findTarget(
@@ -67,6 +67,12 @@ export function findTarget(
   return { run, container, mapping };
 }
 
+/** Returns the instances that a container provides while it runs. */
+export const instancesIfRunning = (
+  container: Containers['inspected'][number],
+  options: Containers['options'],
+) => mapContainers([asRunning(container)], options).flatMap(({ services }) => services);
+
 /** @throws RaftyardError conflict if the container cannot be started; as {@link findTarget} */
 export function judgeTarget(
   target: ContainerTarget,
@@ -87,7 +93,7 @@ export function judgeTarget(
       msg`the container ${name} cannot be started`,
       msg`Raftyard starts only a container that has ended. This one is paused, or is being removed.`,
     );
-  const own = mapContainers([asRunning(container)], options).flatMap(({ services }) => services);
+  const own = instancesIfRunning(container, options);
   const written = readSettings(container, options).flatMap((one) => (one.name === 'name' && one.value) || []);
   const services = [...new Set(own.length > 0 ? own.map(({ Name }) => Name) : written)];
   const isJob = isWorker(mapping, run, agent) || !mayBeWorker(run.Config.Labels);

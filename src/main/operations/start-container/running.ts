@@ -16,7 +16,7 @@ import { registrarHealth } from '../../capabilities/registrar/health.js';
 import type { ClusterAccess } from '../../engine/access/index.js';
 import type { HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
-import { findTarget, placeOf } from './crashed.js';
+import { type Containers, findTarget, instancesIfRunning, placeOf } from './crashed.js';
 import type { Running, Surroundings, Turn } from './interruption.js';
 import { readCatalog, unreadCatalog } from './rivals.js';
 
@@ -30,7 +30,29 @@ async function canRedeployOn({ topology }: ClusterAccess, node: string, connecti
   return state === 'running' && code === 0;
 }
 
-/** @throws RaftyardError conflict if a container no longer runs; as {@link findTarget} */
+/** @throws RaftyardError conflict if the container no longer runs; as {@link findTarget} */
+export function runningIn(containers: Containers, target: ContainerTarget) {
+  const { run, container, mapping } = findTarget(target, containers);
+  const { host, id, name } = target;
+  if (!run.State.Running || run.State.Paused)
+    throw new RaftyardError('conflict', msg`the container ${name} is not running`, { host });
+  // Between two starts, a container that keeps restarting has no ports.
+  const instances = run.State.Restarting
+    ? instancesIfRunning(container, containers.options)
+    : mapping.services;
+  const itsNetwork = [`container:${id}`, `container:${name}`];
+  return {
+    ...target,
+    group: groupName({ name, ...composeNames(run) }),
+    instances: instances.map(({ ID, Name, Tags }) => ({ id: ID, service: Name, tags: Tags })),
+    isRemovedOnStop: run.HostConfig.AutoRemove === true,
+    dependents: containers.all
+      .filter(({ State, HostConfig }) => State.Running && itsNetwork.includes(HostConfig.NetworkMode ?? ''))
+      .map(({ Name }) => Name.slice(1)),
+  };
+}
+
+/** @throws as {@link runningIn} */
 function readHost(
   access: ClusterAccess,
   [first, ...more]: readonly [ContainerTarget, ...ContainerTarget[]],
@@ -42,27 +64,12 @@ function readHost(
       inspectContainers(topology, node.name, connection),
       canRedeployOn(access, node.name, connection),
     ]);
-    const running = (target: ContainerTarget): Running => {
-      const { run, mapping } = findTarget(target, containers);
-      const { id, name } = target;
-      if (!run.State.Running || run.State.Paused)
-        throw new RaftyardError('conflict', msg`the container ${name} is not running`, { host: host.name });
-      const itsNetwork = [`container:${id}`, `container:${name}`];
-      return {
-        ...target,
-        node: node.name,
-        datacenter: datacenter.name,
-        group: groupName({ name, ...composeNames(run) }),
-        instances: mapping.services.map(({ ID, Name, Tags }) => ({ id: ID, service: Name, tags: Tags })),
-        canRedeploy,
-        isRemovedOnStop: run.HostConfig.AutoRemove === true,
-        dependents: containers.all
-          .filter(
-            ({ State, HostConfig }) => State.Running && itsNetwork.includes(HostConfig.NetworkMode ?? ''),
-          )
-          .map(({ Name }) => Name.slice(1)),
-      };
-    };
+    const running = (target: ContainerTarget): Running => ({
+      ...runningIn(containers, target),
+      node: node.name,
+      datacenter: datacenter.name,
+      canRedeploy,
+    });
     return [running(first), ...more.map(running)];
   });
 }
