@@ -15,8 +15,9 @@ const times = <T>(count: number, make: (index: number) => T): T[] =>
 
 /** The host's `docker` leads to an engine in this process, whose container `hung` never answers. */
 async function hostWithEngine(maxSessions: number) {
-  const engine = { connections: 0 };
-  const server = createServer(({ url = '' }, response) => {
+  const engine = { connections: 0, writes: 0 };
+  const server = createServer(({ url = '', method }, response) => {
+    if (method === 'POST') engine.writes += 1;
     if (url.includes('until=')) response.end();
     else if (url.includes('/events')) response.write('x'.repeat(200_000));
     else if (!url.includes('hung')) response.end(JSON.stringify({ Id: url.split('/')[2] }));
@@ -58,6 +59,14 @@ describe('requests to Docker through sessions', { timeout: 60_000 }, () => {
     const { inspect, echo } = await hostWithEngine(most);
     const words = NAMES.slice(0, 12);
     expect(await Promise.all([...NAMES.map(inspect), ...words.map(echo)])).toEqual([...NAMES, ...words]);
+  });
+
+  it('send no write that was canceled while it waited for its turn', async () => {
+    const { inspect, docker, engine } = await hostWithEngine(10);
+    for (const hung of times(4, () => inspect('hung'))) hung.catch(() => undefined);
+    const write = docker.getContainer('web').restart({ abortSignal: AbortSignal.timeout(100) });
+    await expect(write).rejects.toThrow();
+    expect([await inspect('web'), engine.writes]).toEqual(['web', 0]);
   });
 
   it('are not held up by requests that hang', async () => {
