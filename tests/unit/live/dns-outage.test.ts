@@ -12,7 +12,7 @@ import { modernTopology } from '../desired/arbitrary.js';
 import { healthy, hostSurvey, liveStateOf, withSurvey } from './fixture.js';
 
 const [OLD, NEW, LAN] = ['172.17.0.1', '172.26.0.1', '192.0.2.53'];
-const dns = { containers: true, resolver: true, hosts: false, upstream: [], search: [] };
+const dns = { containers: true, resolver: true, hosts: false, upstream: [], search: [] } as const;
 const topology = { ...modernTopology(), dns };
 const REPLY = encode({ type: 'response' }).toString('hex').replace(/../g, '$& ');
 
