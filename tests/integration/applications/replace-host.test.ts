@@ -77,7 +77,7 @@ more.describe('a host that runs a database', { timeout: LONG_MS }, () => {
   beforeAll(async () => {
     all = await rangeDocument({
       ...ALL,
-      dns: { containers: true, resolver: true, shortNames: false, search: [] },
+      dns: { containers: true, hosts: false, upstream: [], resolver: true, shortNames: false, search: [] },
       registerContainers: { fastChecks: true, variables: false },
     });
     await bareHosts(all);

@@ -125,7 +125,10 @@ describe('the ports that a plan names', () => {
     [['5432'], ['6379'], 'Add 6379 to the private ports, and remove 5432'],
     [['5432'], [{ port: '5432', from: ['192.0.2.50'] }], 'Change who may reach the private port 5432'],
   ])('include the private ones, from %j to %j', (before, after, expected) => {
-    const documentWith = (privatePorts: Ports): Topology => ({ ...FOUR, privatePorts });
+    const documentWith = (privatePorts: Ports): Topology => ({
+      ...FOUR,
+      ...(privatePorts && { privatePorts }),
+    });
     expect(
       english(settingText('privatePorts', msg`Private ports`, documentWith(before), documentWith(after))),
     ).toBe(expected);
