@@ -43,7 +43,7 @@ export class ContainerEvents {
   async #follow(signal: AbortSignal): Promise<void> {
     const stream = await this.link.use(signal, async (connection) => {
       const docker = await connection.docker();
-      // On any other way, the stream would hold one of sshd's few sessions.
+      // On any other way, the stream would hold one of sshd's few sessions, and each of the rarer listings would need a new one.
       return isOverSocket(docker)
         ? await docker.getEvents({ filters: FILTERS, abortSignal: signal })
         : undefined;

@@ -5,16 +5,13 @@ import { mayBeWorker } from '../../../shared/desired/workers.js';
 import { stateOf } from '../../../shared/live/failure.js';
 import type { LiveProblem } from '../../../shared/live/types.js';
 import type { HostLink } from '../../engine/observe/link.js';
-import { isOverSocket } from '../../host/docker/client.js';
 import { chunksOf, LineSplitter } from '../../host/docker/stream.js';
 import type { HostConnection } from '../../host/types.js';
 import { jsonAs } from '../../lib/json.js';
-import { inTime } from '../../lib/wait.js';
 import { Poller } from './poller.js';
 
 const FILTERS = { type: ['container' as const], event: ['die', 'health_status'] };
 const REOPEN_MS = 30_000;
-const PING_MS = 8000;
 /** An event has all labels of its container. */
 const MAX_LINE = 1024 * 1024;
 /** Jobs that fail all the time must not keep the watch busy. */
@@ -30,21 +27,12 @@ function mayBeFailure({ Action, Actor: { Attributes } }: z.output<typeof dockerE
   return hasFailed && mayBeWorker(Attributes);
 }
 
-/** Returns Docker's events; undefined if they would take the only session that the host's sshd allows. */
-async function eventsOn(connection: HostConnection, signal: AbortSignal): Promise<Readable | undefined> {
+/** Through sudo, the stream has one of sshd's sessions, and is ended if the host has no other. */
+async function eventsOn(connection: HostConnection, signal: AbortSignal): Promise<Readable> {
   const docker = await connection.docker();
   const stream = (await docker.getEvents({ filters: FILTERS, abortSignal: signal })) as Readable;
   // `chunksOf` finds an error that comes before it reads.
-  stream.on('error', () => undefined);
-  const leavesSession =
-    isOverSocket(docker) ||
-    (await inTime(
-      PING_MS,
-      docker.ping().catch(() => undefined),
-    ));
-  if (leavesSession) return stream;
-  stream.destroy();
-  return undefined;
+  return stream.on('error', () => undefined);
 }
 
 export class FailureAlarm {
@@ -74,10 +62,8 @@ export class FailureAlarm {
 
   /** Listens to a host until the signal aborts. */
   listen(link: Pick<HostLink, 'use'>, signal: AbortSignal): Promise<void> {
-    const lacksSessions = new AbortController();
     const follow = async (): Promise<void> => {
       const stream = await link.use(signal, (connection) => eventsOn(connection, signal));
-      if (stream === undefined) return lacksSessions.abort();
       const lines = new LineSplitter(MAX_LINE);
       for await (const chunk of chunksOf(stream, { signal }))
         for (const line of lines.take(chunk)) this.#hear(line);
@@ -85,7 +71,7 @@ export class FailureAlarm {
     // The full check reports what is wrong with the host.
     const again = (): number => REOPEN_MS;
     const poller = new Poller(() => follow().then(again, again), { longestBackoffMs: REOPEN_MS });
-    return poller.run(AbortSignal.any([signal, lacksSessions.signal]));
+    return poller.run(signal);
   }
 
   #hear(line: string): void {

@@ -8,7 +8,7 @@ import type { FailureState } from '../../../../src/shared/live/failure.js';
 import { problem } from '../../../../src/shared/live/index.js';
 import { english, msg } from '../../../../src/shared/text/index.js';
 
-/** Returns a schedule that has just had its check, and whose alarm listens to a host without forwarding. */
+/** Returns a schedule that has just had its check, and whose alarm listens to a host. */
 async function listening(ping = async () => 'OK') {
   const [schedule, stream, over] = [new Schedule(0), new PassThrough(), new AbortController()];
   const connection = {
@@ -26,7 +26,7 @@ async function listening(ping = async () => 'OK') {
     await nextTurn();
     return schedule.alarm.hasRung;
   };
-  return { schedule, stream, send, ended };
+  return { schedule, send };
 }
 
 const CRASH = { exitCode: '1' };
@@ -78,10 +78,9 @@ it('ends the pause after a crash, and then checks twice', async () => {
   expect(checks).toEqual([true, true, false]);
 });
 
-it('gives up the stream if it takes the only session of its host', async () => {
-  const { stream, ended } = await listening(() => Promise.reject(new Error('no session')));
-  await ended;
-  expect(stream.destroyed).toBe(true);
+it('keeps listening to a host that is too busy for another request', async () => {
+  const { send } = await listening(() => Promise.reject(new Error('no answer')));
+  expect(await send('die', CRASH)).toBe(true);
 });
 
 it.each([
