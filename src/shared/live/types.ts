@@ -279,7 +279,7 @@ export interface CrashedWorker extends Omit<CrashedContainer, 'services' | 'mute
   readonly message?: Message;
   /** Only in the reports of earlier releases. */
   readonly notStarted?: true;
-  /** Present if it publishes a port. */
+  /** Present if it publishes a port, unless it was replaced or is an old leftover. */
   readonly publishes?: true;
 }
 

@@ -11,6 +11,7 @@ import type { RegistrarStatus } from '../../../shared/capabilities/registrar/lab
 import type { ContainerMapping, Reason } from '../../../shared/capabilities/registrar/labels/types.js';
 import { groupName } from '../../../shared/capabilities/registrar/live/containers.js';
 import { OWN_LABELS } from '../../../shared/desired/own-containers.js';
+import { mayBeWorker } from '../../../shared/desired/workers.js';
 import { stillRuns } from '../../../shared/live/failure.js';
 import { nameTags } from '../../../shared/live/names/verdict.js';
 import type { FailedContainer } from '../../../shared/live/survey.js';
@@ -28,11 +29,11 @@ import {
   failureOf,
   failureText,
   isWorker,
-  mayBeWorker,
   recentCrash,
   uptimeMs,
 } from './crashes.js';
 import { lastStatus } from './health.js';
+import { isMissedByCallers } from './missed-callers.js';
 
 /** Docker too counts a start as successful after this time. */
 const STARTED_MS = 10_000;
@@ -150,10 +151,6 @@ function stored({ id, name }: ContainerMapping, failure: Failure, subject: Messa
   };
 }
 
-const publishesPort = ({ HostConfig, Config }: Docker.ContainerInspectInfo): boolean =>
-  Object.keys({ ...HostConfig.PortBindings, ...(HostConfig.PublishAllPorts && Config.ExposedPorts) }).length >
-  0;
-
 /** @throws Docker's errors, and those of the connection */
 export async function failedContainers(
   topology: Topology,
@@ -239,7 +236,7 @@ export async function failedContainers(
       node,
       group,
       ...stored(mapping, failure, subjectOf(name)),
-      ...(publishesPort(run) && { publishes: true }),
+      ...(isMissedByCallers(run, listed, status) && { publishes: true }),
     };
   });
   const uninspected = (dependsOnOthers ? [] : suspects)

@@ -82,6 +82,16 @@ const times = (count: number, step: (index: number) => Step): Step =>
   together(...Array.from({ length: count }, (_, index) => step(index)));
 const loop = (name: string): Step => times(3, () => cycle(name, 1));
 
+const days: Step = (host) => host.wait(2 * 86_400);
+const successor =
+  (port: number): Step =>
+  (host) =>
+    host.run('caddy', { port });
+const failedRun: Step = (host) => {
+  host.create('nginx', { port: 443 });
+  host.failStart('nginx');
+};
+
 const behindVpn =
   (name: string, labels = {}): Step =>
   (host) => {
@@ -186,6 +196,43 @@ it.each<[string, Step[], string, string[]]>([
     [proxy, crash('proxy'), (_, mutes) => mutes.push(workerMute('proxy'))],
     'began withdrawn',
     ['note worker-failed proxy down'],
+  ],
+  ['a proxy fails its first start', [mail, failedRun], 'began', ['error container-down nginx not-started']],
+  [
+    'that was days before the registrar started',
+    [together(failedRun, days, (host) => host.restartRegistrar()), minute],
+    '-',
+    ['note worker-failed nginx not-started'],
+  ],
+  [
+    'a second proxy finds its port taken',
+    [proxy, failedRun],
+    'began',
+    ['note worker-failed nginx not-started'],
+  ],
+  [
+    'a proxy crashed days before a reboot',
+    [together(proxy, crash('proxy')), days, reboot],
+    '- -',
+    ['error container-down proxy down'],
+  ],
+  [
+    'another container takes over the port of a crashed proxy',
+    [together(proxy, crash('proxy'), successor(443)), minute],
+    '-',
+    ['note worker-failed proxy down'],
+  ],
+  [
+    'another container publishes another port',
+    [together(proxy, successor(80)), crash('proxy')],
+    'began',
+    ['error container-down proxy down'],
+  ],
+  [
+    'another container takes the port of a proxy during a reboot',
+    [proxy, together(reboot, successor(443), (host) => host.failStart('proxy'))],
+    'began',
+    ['error container-down proxy not-started'],
   ],
 
   // A worker that Docker restarts

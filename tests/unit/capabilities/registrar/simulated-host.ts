@@ -23,6 +23,8 @@ interface Container extends RunOptions {
   code: number;
   restarts: number;
   isStopping?: boolean;
+  error?: string;
+  readonly createdAt: number;
   startedAt: number;
   finishedAt: number;
 }
@@ -37,6 +39,7 @@ function inspected({ name, labels = {}, port, restart = 'unless-stopped', networ
   return {
     Id: idOf(name),
     Name: `/${name}`,
+    Created: dateOf(state.createdAt),
     RestartCount: state.restarts,
     Config: { Image: 'app', Labels: labels },
     HostConfig: {
@@ -49,6 +52,7 @@ function inspected({ name, labels = {}, port, restart = 'unless-stopped', networ
       Status: state.status,
       Running,
       ExitCode: state.code,
+      Error: state.error,
       StartedAt: dateOf(state.startedAt),
       FinishedAt: dateOf(state.finishedAt),
     },
@@ -65,6 +69,7 @@ function statusText({ status, code, startedAt }: Container): string {
 export class SimulatedHost {
   readonly #containers = new Map<string, Container>();
   #exits = new Exits({});
+  #registrarStart = Date.now();
   #isShutdown = false;
   /** Its registrar records only what that of an earlier release did. */
   hasOldRegistrar = false;
@@ -80,6 +85,7 @@ export class SimulatedHost {
       status: 'created',
       code: 0,
       restarts: 0,
+      createdAt: Date.now(),
       startedAt: 0,
       finishedAt: 0,
     });
@@ -92,6 +98,11 @@ export class SimulatedHost {
 
   start(name: string, restarts = 0): void {
     this.#emit(name, 'start', { status: 'running', code: 0, restarts, startedAt: Date.now() });
+  }
+
+  /** Docker has no event for a start that fails. */
+  failStart(name: string): void {
+    Object.assign(this.#containers.get(name) ?? {}, { code: 128, error: 'port is already allocated' });
   }
 
   exit(name: string, code: number): void {
@@ -148,6 +159,7 @@ export class SimulatedHost {
   }
 
   restartRegistrar(): void {
+    this.#registrarStart = Date.now();
     this.#exits = new Exits(exitsIn(this.#recorded()));
   }
 
@@ -155,7 +167,13 @@ export class SimulatedHost {
   async read() {
     const all = [...this.#containers.values()].reverse();
     const stopping = all.flatMap(({ name, isStopping }) => (isStopping ? idOf(name) : []));
-    const status = { stopping, startedAt: 0, writtenAt: Date.now(), services: 0, exits: this.#recorded() };
+    const status = {
+      stopping,
+      startedAt: this.#registrarStart,
+      writtenAt: Date.now(),
+      services: 0,
+      exits: this.#recorded(),
+    };
     const byId = new Map(all.map((container) => [idOf(container.name), inspected(container)]));
     const getContainer = (id: string) => ({
       inspect: async () => byId.get(id),
@@ -173,6 +191,10 @@ export class SimulatedHost {
         Names: [Name],
         Labels: Config.Labels,
         HostConfig,
+        Ports:
+          container.status === 'running' && container.port !== undefined
+            ? [{ IP: '0.0.0.0', PublicPort: container.port, Type: 'tcp' }]
+            : [],
         State: container.status,
         Status: statusText(container),
       };
