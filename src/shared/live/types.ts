@@ -5,7 +5,6 @@ import type { Quorum } from '../values/index.js';
 import type { Mute } from '../values/mutes.js';
 import type { ExpectedState } from './expected/types.js';
 import type { FailureState } from './failure.js';
-import type { HostFigures } from './hosts.js';
 import type { NameVerdict } from './names/types.js';
 import type { ServiceEndpoint } from './ports.js';
 export type LiveStatus = 'alive' | 'failed' | 'left' | 'leaving' | 'unreachable' | 'missing' | 'none';
@@ -74,6 +73,18 @@ export interface LiveNode {
   };
   /** Servers only, if the agent reports it. */
   readonly security?: LiveSecurity;
+}
+
+/** A value is absent if it is unknown. */
+export interface HostFigures {
+  readonly host: string;
+  /** Of the fullest disk with the data of Docker or of the agent. */
+  readonly freeDiskKib?: number;
+  readonly freeMemoryKib?: number;
+  readonly load?: number;
+  readonly processors?: number;
+  readonly uptimeS?: number;
+  readonly needsReboot?: boolean;
 }
 
 export interface LiveRaftServer {
