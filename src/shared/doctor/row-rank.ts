@@ -3,7 +3,10 @@ import { isOfApplication } from '../live/problems.js';
 import { isAboutData } from '../live/server-sets.js';
 import { LEADERLESS } from '../live/status.js';
 import type { LiveProblem, LiveProblemCode } from '../live/types.js';
-import type { ProblemRow } from './overview.js';
+
+interface Row extends Pick<LiveProblem, 'code' | 'severity'> {
+  readonly problems: readonly LiveProblem[];
+}
 
 const hasFaultyContainer = ({ container }: LiveProblem): boolean =>
   container !== undefined && !container.muted;
@@ -19,7 +22,7 @@ const isInDoubt = (problem: LiveProblem): boolean =>
   problem.code === 'docker-unavailable';
 
 /** What has failed is red, and what may fail is amber, even where `status` only notes it because Consul is healthy. */
-export function toneOfRow({ code, severity, problems }: ProblemRow): 'bad' | 'warn' | 'muted' {
+export function toneOfRow({ code, severity, problems }: Row): 'bad' | 'warn' | 'muted' {
   // What a token cannot see makes the health unknown, but is no fault of the cluster.
   if (code === 'access-limited') return 'muted';
   if (severity === 'error' || problems.some(isFailureOfApplication)) return 'bad';
@@ -31,7 +34,7 @@ const SITE_OUTAGES: ReadonlySet<LiveProblemCode> = new Set(['name-down', 'contai
 const isOutage = (problem: LiveProblem): boolean =>
   SITE_OUTAGES.has(problem.code) || LEADERLESS.has(problem.code) || isAboutData(problem);
 
-function rankOf(row: ProblemRow): number {
+function rankOf(row: Row): number {
   const [tone, isError] = [toneOfRow(row), row.severity === 'error'];
   const hasOutage = row.problems.some(isOutage);
   const costliestFirst = [
@@ -48,4 +51,4 @@ function rankOf(row: ProblemRow): number {
 }
 
 /** Orders rows by what they cost the site. An old version costs nothing today, so it follows even the notes. */
-export const byCost = (a: ProblemRow, b: ProblemRow): number => rankOf(a) - rankOf(b);
+export const byCost = (a: Row, b: Row): number => rankOf(a) - rankOf(b);

@@ -4,13 +4,7 @@ import { visibleIn } from '../reading.js';
 import { msg } from '../text/index.js';
 import { defined } from '../values/defined.js';
 import type { HostHealth, Survey } from './survey.js';
-import type { LiveNode, LiveProblemCode, LiveState } from './types.js';
-
-export interface HostFigures extends NonNullable<HostHealth['usage']> {
-  readonly host: string;
-  /** Of the fullest disk with the data of Docker or of the agent. */
-  readonly freeDiskKib?: number;
-}
+import type { HostFigures, LiveNode, LiveProblemCode, LiveState } from './types.js';
 
 function freeDiskKibOf({ disks, vitals }: HostHealth): number | undefined {
   const withData = (visibleIn(disks) ?? []).filter(({ unit, holds }) => unit === 'k' && holds !== 'workdir');

@@ -1,8 +1,9 @@
 import { Crown } from 'lucide-react';
 import { soleHosts } from '../../../shared/capabilities/registrar/live/sole-hosts.js';
-import { HOST_WORDS, type HostFigures, hostStateOf } from '../../../shared/live/hosts.js';
+import { HOST_WORDS, hostStateOf } from '../../../shared/live/hosts.js';
 import type { LiveState } from '../../../shared/live/index.js';
 import type { NodeOutline, Outline } from '../../../shared/live/outline.js';
+import type { HostFigures } from '../../../shared/live/types.js';
 import { isDiskFull, isDiskLow } from '../../../shared/probes/disk.js';
 import { firstOf, msg, numberText, plural, roughDuration, roughSize } from '../../../shared/text/index.js';
 import { showPlan } from '../../commands/commands.js';

@@ -1,15 +1,15 @@
 import { expect, it } from 'vitest';
-import { healthOf } from '../../../src/renderer/ui/health.js';
-import { problemRows } from '../../../src/shared/doctor/overview.js';
-import { toneOfRow } from '../../../src/shared/doctor/row-rank.js';
+import { healthOf } from '../../../../src/renderer/ui/health.js';
+import { problemRows } from '../../../../src/shared/doctor/overview.js';
+import { toneOfRow } from '../../../../src/shared/doctor/row-rank.js';
 import {
   type Edits,
   type LiveProblem,
   type LiveProblemCode,
   problem,
-} from '../../../src/shared/live/index.js';
-import { english, msg } from '../../../src/shared/text/index.js';
-import { healthy, liveStateOf, withFound } from '../live/fixture.js';
+} from '../../../../src/shared/live/index.js';
+import { english, msg } from '../../../../src/shared/text/index.js';
+import { healthy, liveStateOf, withFound } from '../../live/fixture.js';
 
 const EDITS: Edits = {
   offers: () => ({ hosts: true, agent: true, agents: true, secrets: true }),
