@@ -9,12 +9,13 @@ import { mergeDocuments } from './index.js';
 import { differences, mergeValues } from './three-way.js';
 import { clusterValues, type Spelling, spellingFor } from './values.js';
 
-/** Returns a document's values with its format and SSH settings. */
+/** Returns a document's values with its format, SSH settings and `expect`. */
 const allValues = (topology: Topology, spelling: Spelling): Fields => ({
   ...clusterValues(topology, spelling),
   version: topology.version,
   hosts: topology.hosts.map(writeHost),
   connection: topology.connection,
+  expect: topology.expect,
 });
 
 function pulled(base: string, ours: string, theirs: string): string | undefined {
@@ -27,8 +28,8 @@ function pulled(base: string, ours: string, theirs: string): string | undefined 
 }
 
 /**
- * Returns a text with the changes of both versions; null if they conflict. Pull keeps the comments and SSH settings of one side only, so
- * each side is tried, and a result counts only if it loses nothing.
+ * Returns a text with the changes of both versions; null if they conflict. Pull keeps the comments, SSH settings and `expect` of one side
+ * only, so each side is tried, and a result counts only if it loses nothing.
  */
 export function mergeVersions(base: string, ours: string, theirs: string): string | null {
   const [old, mine, other] = [base, ours, theirs].map((text) => readTopology(text).topology);
