@@ -83,9 +83,10 @@ const clientIs =
     );
 
 const restart =
-  (scope: string, state: 'running' | 'locked' | 'stopped' = 'running'): Change =>
+  (scope: string, state: 'running' | 'locked' | 'stopped' = 'running', minutesAgo = 1): Change =>
   (seen) => {
-    const work = complete([{ run: 'r', operation: 'restart' as const, who: 'ann', at: '', state, scope }]);
+    const at = new Date(seen.startedAt - minutesAgo * 60_000).toISOString();
+    const work = complete([{ run: 'r', operation: 'restart' as const, who: 'ann', at, state, scope }]);
     return withSurvey(seen, { hosts: [hostSurvey('node1', { work })] });
   };
 
@@ -133,6 +134,14 @@ it.each<[string, string, Partial<ExpectedService>, ...Change[]]>([
   ],
   ['a restart of its node', 'excused', {}, container('node4', 'running', true), restart('node4')],
   ['another computer’s restart', 'excused', {}, clientIs('left'), restart('node4', 'locked')],
+  [
+    'a lock that a killed run left on another computer',
+    'down',
+    {},
+    container('node4', 'stopped', true),
+    restart('node4', 'locked', 31),
+  ],
+  ['a long run of this computer', 'excused', {}, clientIs('left'), restart('node4', 'running', 31)],
   ['a restart of another node', 'down', {}, container('node4', 'stopped', true), restart('node2')],
   ['an interrupted restart', 'down', {}, container('node4', 'running', true), restart('node4', 'stopped')],
   ['a change, while it is nowhere', 'down', {}, restart('node4')],

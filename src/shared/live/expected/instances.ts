@@ -41,8 +41,18 @@ const HARMLESS: readonly WorkSummary['operation'][] = [
   'unknown',
 ];
 
+/** A run that was killed on another computer keeps its lock for good, and looks like one that goes on. */
+const LOCK_EXCUSES_MS = 30 * 60_000;
+
+function mayBeRunning({ state, at }: WorkSummary, { startedAt, datacenters }: Evidence): boolean {
+  if (state !== 'locked') return state === 'running';
+  const answers = datacenters.flatMap(({ servers }) => servers.map(({ answeredAt }) => answeredAt ?? 0));
+  return Math.abs(Math.max(startedAt, ...answers) - Date.parse(at)) < LOCK_EXCUSES_MS;
+}
+
 /** Returns the nodes that a running change concerns. Its scope, if it has one, lists nodes, hosts or a datacenter. */
-const nodesBeingChanged = oncePer(({ datacenters, survey }: Evidence): ReadonlySet<string> => {
+const nodesBeingChanged = oncePer((evidence: Evidence): ReadonlySet<string> => {
+  const { datacenters, survey } = evidence;
   const nodes = datacenters.flatMap(({ name: datacenter, planned }) =>
     (planned ?? []).map((node) => ({ ...node, datacenter })),
   );
@@ -54,7 +64,7 @@ const nodesBeingChanged = oncePer(({ datacenters, survey }: Evidence): ReadonlyS
   }));
   const servers = new Set(nodes.flatMap(({ role, host }) => (role === 'server' ? host : [])));
   const scopes = openAmong(credibleCopies(records, servers))
-    .filter(({ state, operation }) => state !== 'stopped' && !HARMLESS.includes(operation))
+    .filter((work) => mayBeRunning(work, evidence) && !HARMLESS.includes(work.operation))
     .map(({ scope }) => scope?.split(','));
   const isChanged = ({ name, host, datacenter }: (typeof nodes)[number]): boolean =>
     scopes.some(
