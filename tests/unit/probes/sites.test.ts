@@ -9,8 +9,11 @@ import { join } from 'node:path';
 import { afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { SiteWatch } from '../../../src/main/engine/observe/sites.js';
 import { visitSite } from '../../../src/main/probes/sites/visit.js';
+import { stateOfSite } from '../../../src/shared/live/expected/states.js';
+import { complete, type Reading } from '../../../src/shared/reading.js';
 import { english } from '../../../src/shared/text/index.js';
 import { type Issued, issue, newAuthority, type Order } from '../../incidents/certificates.js';
+import { failed, healthy } from '../live/fixture.js';
 
 const NEVER = new AbortController().signal;
 let ca: Issued;
@@ -201,3 +204,20 @@ it('is reported by a watcher at its second failure in a row, and followed only w
   await watch.follow([]);
   expect(watch.visits).toEqual([]);
 }, 30_000);
+
+it('is asked anew when this computer reaches a host again, so that its earlier silence is no outage', async () => {
+  let isOnline = false;
+  const address = await served((request, response) => (isOnline ? response.end() : request.socket.destroy()));
+  const watch = new SiteWatch(NEVER);
+  onTestFinished(() => watch.follow([]));
+  const stateWith = async (login: Reading<true>) => {
+    const seen = healthy();
+    const evidence = { ...seen, hosts: seen.hosts.map((host) => ({ ...host, login })) };
+    watch.noteContact(evidence);
+    await watch.follow([address]);
+    return watch.visits.map((one) => stateOfSite(one, evidence));
+  };
+  expect(await stateWith(failed('no route'))).toEqual(['unknown']);
+  isOnline = true;
+  expect(await stateWith(complete(true))).toEqual(['up']);
+});

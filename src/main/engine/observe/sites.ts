@@ -1,5 +1,7 @@
 /** Requests the expected addresses: once for `status` and `doctor`, and again and again for a watcher. */
+import type { Evidence } from '../../../shared/live/evidence.js';
 import type { SiteVisit } from '../../../shared/live/expected/evidence.js';
+import { reachesNoHost } from '../../../shared/live/expected/states.js';
 import { type Expectation, expectedAddresses, shownAddress } from '../../../shared/values/expected.js';
 import { pause } from '../../lib/wait.js';
 
@@ -30,6 +32,7 @@ interface Followed {
 /** Asks each address every 30 seconds. One that was up stays so until it has failed twice in a row. */
 export class SiteWatch {
   readonly #followed = new Map<string, Followed>();
+  #isCutOff = false;
 
   /** @param signal ends all requests */
   constructor(
@@ -50,16 +53,27 @@ export class SiteWatch {
       ending.abort();
       this.#followed.delete(address);
     }
-    for (const address of addresses) {
-      if (this.#followed.has(address)) continue;
-      const followed: Followed = { ending: new AbortController(), visit: pendingVisit(address) };
-      this.#followed.set(address, followed);
-      followed.first = new Promise((asked) => {
-        // Only its cancellation ends it.
-        this.#keepAsking(address, followed, asked).then(asked, () => asked());
-      });
-    }
+    for (const address of addresses) if (!this.#followed.has(address)) this.#start(address);
     await Promise.all([...this.#followed.values()].map(({ first }) => first));
+  }
+
+  /** Asks each address anew when this computer reaches a host again. Its earlier silence would otherwise count as an outage. */
+  noteContact(evidence: Evidence): void {
+    const wasCutOff = this.#isCutOff;
+    this.#isCutOff = reachesNoHost(evidence);
+    if (!wasCutOff || this.#isCutOff) return;
+    for (const address of this.#followed.keys()) this.#start(address);
+    this.onVisit();
+  }
+
+  #start(address: string): void {
+    this.#followed.get(address)?.ending.abort();
+    const followed: Followed = { ending: new AbortController(), visit: pendingVisit(address) };
+    this.#followed.set(address, followed);
+    followed.first = new Promise((asked) => {
+      // Only its cancellation ends it.
+      this.#keepAsking(address, followed, asked).then(asked, () => asked());
+    });
   }
 
   async #keepAsking(address: string, followed: Followed, asked: () => void): Promise<void> {

@@ -222,6 +222,7 @@ export async function watchAlerts(
       const observed = await observe(current, { remembered: names.followed });
       // This follows the first check, so that a host that refuses the login is asked only once.
       listening ??= Promise.all(links.map((link) => schedule.alarm.listen(link, over.signal)));
+      sites.noteContact(observed);
       // Only now, because that check fails if the user declines the document's connection.
       await sites.follow(expect);
       // Ends the watch after an interruption, when hosts appear unreachable. It also lets the window's input through.

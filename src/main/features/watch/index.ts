@@ -43,6 +43,7 @@ export interface WatchOptions {
 class Watch implements ClusterWatch {
   readonly #observer: Observer;
   readonly #publisher: StatePublisher;
+  #sites: SiteWatch | undefined;
   #epoch: AbortController | null = null;
   #running: Promise<unknown> = Promise.resolve();
   #closed = false;
@@ -53,7 +54,10 @@ class Watch implements ClusterWatch {
     readonly options: WatchOptions,
   ) {
     this.#observer = new Observer(access, {
-      onChange: () => this.#publisher.schedule(),
+      onChange: () => {
+        this.#sites?.noteContact(this.#observer.evidence);
+        this.#publisher.schedule();
+      },
       onRequest: options.onRequest,
     });
     this.#publisher = new StatePublisher(
@@ -102,7 +106,10 @@ class Watch implements ClusterWatch {
     }
     const { expect } = observer.access.topology;
     const sites = new SiteWatch(signal, () => observer.update({ sites: sites.visits }));
-    if (expect) observer.update({ sites: expectedAddresses(expect).map(pendingVisit) });
+    if (expect) {
+      this.#sites = sites;
+      observer.update({ sites: expectedAddresses(expect).map(pendingVisit) });
+    }
     this.#publisher.start();
     const address = new Poller(async () => {
       if (await discover(observer, signal)) {

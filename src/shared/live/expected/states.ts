@@ -14,6 +14,8 @@ function stateOfSilence({ hosts, address }: Evidence): SiteState['state'] {
   return contacts.some(isPending) ? 'pending' : 'unknown';
 }
 
+export const reachesNoHost = (evidence: Evidence): boolean => stateOfSilence(evidence) === 'unknown';
+
 export function stateOfSite({ outcome }: SiteVisit, evidence: Evidence): SiteState['state'] {
   if (outcome === 'silent') return stateOfSilence(evidence);
   return ({ pending: 'pending', up: 'up', failed: 'down', barred: 'unknown' } as const)[outcome];
