@@ -102,7 +102,13 @@ const container = z.object({
   expected: list(expectedContainer, 100_000).exactOptional(),
 });
 
-const host = z.object({ name, login: reading(z.literal(true)), container: reading(container) });
+const host = z.object({
+  name,
+  login: reading(z.literal(true)),
+  container: reading(container),
+  /** Its agent runs outside Docker, so `container` is never read. */
+  isOutsideDocker: flag.exactOptional(),
+});
 
 export const evidence = z.object({
   name,

@@ -1,7 +1,10 @@
 /** Expected services and addresses in `status`, the headline and a watcher. */
 import { describe, expect, it } from 'vitest';
 import { styleIn } from '../../../src/main/cli/print/style.js';
+import { openCluster } from '../../../src/main/engine/access/index.js';
+import { Observer } from '../../../src/main/engine/observe/observer.js';
 import { statusLines } from '../../../src/main/features/status/cli/print.js';
+import type { HostConnector } from '../../../src/main/host/types.js';
 import { runningNow } from '../../../src/shared/capabilities/registrar/live/running-now.js';
 import { headlineOf } from '../../../src/shared/doctor/headline.js';
 import { problemRows } from '../../../src/shared/doctor/overview.js';
@@ -13,8 +16,10 @@ import { gapsOver } from '../../../src/shared/live/rules/index.js';
 import { complete } from '../../../src/shared/reading.js';
 import { unmetIn } from '../../../src/shared/settled/unmet.js';
 import { english, msg } from '../../../src/shared/text/index.js';
+import type { Host } from '../../../src/shared/topology/types.js';
 import { claimId } from '../../../src/shared/values/claims.js';
 import type { ExpectedService } from '../../../src/shared/values/expected.js';
+import { threeServers } from '../plan/fixture.js';
 import {
   failed,
   healthy,
@@ -305,4 +310,24 @@ it('proposes the healthy instances and the running workers', () => {
     { service: 'web', instances: 2 },
     { service: 'shop-mail', instances: 2 },
   ]);
+});
+
+it('does not wait for the containers of hosts whose agents run outside Docker, which are never read', () => {
+  const topology = threeServers();
+  const hosts = NAMES.map((node) => ({
+    ...(topology.hosts[0] as Host),
+    name: `host-${node}`,
+    unmanaged: { form: 'systemd' as const },
+  }));
+  const access = openCluster(
+    { ...topology, hosts: [...topology.hosts, ...hosts] },
+    { connector: {} as HostConnector },
+  );
+  const seen = expecting({}, container('node4', 'stopped'));
+  const unread = new Observer(access, {}).evidence.hosts;
+  const evidence = {
+    ...seen,
+    hosts: seen.hosts.map((one) => unread.find(({ name }) => name === one.name) ?? one),
+  };
+  expect(statusOf(liveStateOf(evidence))).toMatchObject({ healthy: false, expected: [{ state: 'down' }] });
 });

@@ -26,6 +26,7 @@ import type { ConsulApi, ConsulApiOptions } from '../../consul/client.js';
 import { attempt } from '../../consul/reading.js';
 import type { HostConnection } from '../../host/types.js';
 import type { ClusterAccess } from '../access/index.js';
+import { isInDocker } from './containers.js';
 import { HostLink } from './link.js';
 
 /** A way to ask about a datacenter. */
@@ -100,7 +101,12 @@ function unreadEvidence({ topology, routes, hosts, address, token }: ClusterAcce
       ),
     ),
     wanCoordinates: PENDING,
-    hosts: (hosts ?? []).map(({ name }) => ({ name, login: PENDING, container: PENDING })),
+    hosts: (hosts ?? []).map((host) => ({
+      name: host.name,
+      login: PENDING,
+      container: PENDING,
+      ...(!isInDocker(host) && { isOutsideDocker: true }),
+    })),
     survey: {
       agents: [],
       hosts: [],

@@ -88,7 +88,9 @@ const livingNodes = oncePer(
 );
 
 const hostsByName = oncePer(({ hosts, survey }: Evidence) => ({
-  listed: new Map(hosts.map(({ name, container }) => [name, container])),
+  listed: new Map(
+    hosts.filter((one) => !one.isOutsideDocker).map(({ name, container }) => [name, container]),
+  ),
   started: new Map(survey.hosts.map(({ host, startedInstances }) => [host, startedInstances])),
 }));
 
