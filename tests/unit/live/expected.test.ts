@@ -1,7 +1,10 @@
 /** Expected services and addresses in `status`, the headline and a watcher. */
 import { describe, expect, it } from 'vitest';
 import { styleIn } from '../../../src/main/cli/print/style.js';
+import { openCluster } from '../../../src/main/engine/access/index.js';
+import { Observer } from '../../../src/main/engine/observe/observer.js';
 import { statusLines } from '../../../src/main/features/status/cli/print.js';
+import type { HostConnector } from '../../../src/main/host/types.js';
 import { runningNow } from '../../../src/shared/capabilities/registrar/live/running-now.js';
 import { headlineOf } from '../../../src/shared/doctor/headline.js';
 import { problemRows } from '../../../src/shared/doctor/overview.js';
@@ -13,8 +16,10 @@ import { gapsOver } from '../../../src/shared/live/rules/index.js';
 import { complete } from '../../../src/shared/reading.js';
 import { unmetIn } from '../../../src/shared/settled/unmet.js';
 import { english, msg } from '../../../src/shared/text/index.js';
+import type { Host } from '../../../src/shared/topology/types.js';
 import { claimId } from '../../../src/shared/values/claims.js';
 import type { ExpectedService } from '../../../src/shared/values/expected.js';
+import { threeServers } from '../plan/fixture.js';
 import {
   failed,
   healthy,
@@ -83,9 +88,10 @@ const clientIs =
     );
 
 const restart =
-  (scope: string, state: 'running' | 'locked' | 'stopped' = 'running'): Change =>
+  (scope: string, state: 'running' | 'locked' | 'stopped' = 'running', minutesAgo = 1): Change =>
   (seen) => {
-    const work = complete([{ run: 'r', operation: 'restart' as const, who: 'ann', at: '', state, scope }]);
+    const at = new Date(seen.startedAt - minutesAgo * 60_000).toISOString();
+    const work = complete([{ run: 'r', operation: 'restart' as const, who: 'ann', at, state, scope }]);
     return withSurvey(seen, { hosts: [hostSurvey('node1', { work })] });
   };
 
@@ -133,6 +139,14 @@ it.each<[string, string, Partial<ExpectedService>, ...Change[]]>([
   ],
   ['a restart of its node', 'excused', {}, container('node4', 'running', true), restart('node4')],
   ['another computer’s restart', 'excused', {}, clientIs('left'), restart('node4', 'locked')],
+  [
+    'a lock that a killed run left on another computer',
+    'down',
+    {},
+    container('node4', 'stopped', true),
+    restart('node4', 'locked', 31),
+  ],
+  ['a long run of this computer', 'excused', {}, clientIs('left'), restart('node4', 'running', 31)],
   ['a restart of another node', 'down', {}, container('node4', 'stopped', true), restart('node2')],
   ['an interrupted restart', 'down', {}, container('node4', 'running', true), restart('node4', 'stopped')],
   ['a change, while it is nowhere', 'down', {}, restart('node4')],
@@ -296,4 +310,24 @@ it('proposes the healthy instances and the running workers', () => {
     { service: 'web', instances: 2 },
     { service: 'shop-mail', instances: 2 },
   ]);
+});
+
+it('does not wait for the containers of hosts whose agents run outside Docker, which are never read', () => {
+  const topology = threeServers();
+  const hosts = NAMES.map((node) => ({
+    ...(topology.hosts[0] as Host),
+    name: `host-${node}`,
+    unmanaged: { form: 'systemd' as const },
+  }));
+  const access = openCluster(
+    { ...topology, hosts: [...topology.hosts, ...hosts] },
+    { connector: {} as HostConnector },
+  );
+  const seen = expecting({}, container('node4', 'stopped'));
+  const unread = new Observer(access, {}).evidence.hosts;
+  const evidence = {
+    ...seen,
+    hosts: seen.hosts.map((one) => unread.find(({ name }) => name === one.name) ?? one),
+  };
+  expect(statusOf(liveStateOf(evidence))).toMatchObject({ healthy: false, expected: [{ state: 'down' }] });
 });
