@@ -57,7 +57,7 @@ export function writeState(
   renameSync(`${path}.new`, path);
 }
 
-/** The exits have a file of their own, because an update of the registrar deletes the status file. */
+/** The exits have a file of their own, because an update of the registrar empties the status file. */
 export const exitsFile = ({ statusFile }: RegistrarSettings): string =>
   join(dirname(statusFile), 'exits.json');
 

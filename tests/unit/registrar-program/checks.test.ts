@@ -1,9 +1,11 @@
 /** What the registrar remembers and finds out about checks: redirects, the host's update, and Docker's forgotten health. */
+import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Network } from '../../../src/registrar/network.js';
 import { Registrar } from '../../../src/registrar/registrar.js';
+import { emptyStatus } from '../../../src/shared/capabilities/registrar/desired/paths.js';
 import { parseRegistrarStatus } from '../../../src/shared/capabilities/registrar/labels/health.js';
 import { temporaryFolder } from '../../support/temporary.js';
 import { container, idOf, type Run } from '../container-labels/container.js';
@@ -253,10 +255,15 @@ describe.skipIf(process.platform === 'win32')('the registrar’s checks', () => 
     });
   });
 
-  it('apply to all containers on a host’s first registrar', async () => {
+  it.each([
+    ['apply to all containers on a host’s first registrar', false, ['service:a']],
+    ['stay as they were at an update during which the agent shows no services', true, []],
+  ])('%s', async (_, hadRegistrar, expected) => {
+    if (hadRegistrar) writeFileSync(join(folder, 'status.json'), '{"syncedAt":1}');
+    execFileSync('sh', ['-c', emptyStatus('status.json')], { cwd: folder });
     engine.put(web('a'));
     await start();
-    expect(checkIds()).toEqual(['service:a']);
+    expect([[...agent.services.keys()], checkIds()]).toEqual([['a'], expected]);
   });
 
   it.each([
