@@ -21,8 +21,12 @@ export const figuresIn = oncePer((hosts: Survey['hosts']): readonly HostFigures[
   }),
 );
 
-/** `unreachable`: neither this computer nor the other members reach it. `no-ssh`: nothing shows that more than the login fails. `silent-docker`: Docker does not answer, but the agent in it does. */
-export type HostState = 'up' | 'unreachable' | 'no-ssh' | 'no-docker' | 'silent-docker' | 'muted' | 'unknown';
+/**
+ * `unreachable`: neither this computer nor the other members reach it. `out-of-sight`: this computer reaches neither it nor a server that
+ * could tell, so its containers may still run. `no-ssh`: nothing shows that more than the login fails. `silent-docker`: Docker does not
+ * answer, but the agent in it does.
+ */
+export type HostState = keyof typeof HOST_WORDS;
 
 const hostProblemsIn = oncePer(
   (problems: LiveState['problems']) =>
@@ -45,9 +49,11 @@ export function hostStateOf(
 ): HostState {
   const severityOf = (code: LiveProblemCode) => hostProblemsIn(problems).get(`${host} ${code}`);
   const has = (code: LiveProblemCode): boolean => severityOf(code) !== undefined;
-  const { status = 'none', container = null } = membersIn(datacenters).get(node) ?? {};
+  const member = membersIn(datacenters).get(node);
+  const { status = 'none', container = null } = member ?? {};
   const isMissed =
     status === 'failed' || status === 'left' || status === 'leaving' || status === 'unreachable';
+  if (has('host-unreachable') && member === undefined) return 'out-of-sight';
   if (has('host-unreachable')) return isMissed ? 'unreachable' : 'no-ssh';
   if (has('docker-unavailable'))
     return severityOf('docker-unavailable') === 'error' ? 'no-docker' : 'silent-docker';
@@ -59,9 +65,10 @@ export function hostStateOf(
 export const HOST_WORDS = {
   up: { tone: 'good', text: msg`Up{#host}` },
   unreachable: { tone: 'bad', text: msg`Unreachable` },
+  'out-of-sight': { tone: 'bad', text: msg`Unreachable` },
   'no-ssh': { tone: 'warn', text: msg`No SSH` },
   'no-docker': { tone: 'bad', text: msg`Docker is down` },
   'silent-docker': { tone: 'warn', text: msg`Docker is silent` },
   muted: { tone: 'muted', text: msg`Muted` },
   unknown: { tone: 'muted', text: msg`Unknown` },
-} as const satisfies Record<HostState, unknown>;
+} as const;

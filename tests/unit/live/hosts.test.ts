@@ -6,7 +6,7 @@ import { columnsOf, type ReadHost } from '../../../src/shared/capabilities/regis
 import { rowsOf } from '../../../src/shared/capabilities/registrar/live/table-rows.js';
 import { cellText, columnNote } from '../../../src/shared/capabilities/registrar/live/table-text.js';
 import type { Workload, WorkloadState } from '../../../src/shared/capabilities/registrar/live/workloads.js';
-import { hostStateOf } from '../../../src/shared/live/hosts.js';
+import { HOST_WORDS, hostStateOf } from '../../../src/shared/live/hosts.js';
 import type { LiveState, LiveStatus } from '../../../src/shared/live/index.js';
 import { hasChanged } from '../../../src/shared/live/state.js';
 import type { HostHealth } from '../../../src/shared/live/survey.js';
@@ -50,6 +50,13 @@ it.each([
   ['unreachable', withoutLogin('left')],
 ])('finds a host %s (%#)', (state, liveState) => {
   expect(hostStateOf(liveState, NODE4)).toBe(state);
+});
+
+it('calls a host unreachable when no server is left to say that it lives', () => {
+  const seen = withoutLogin('alive');
+  const datacenters = seen.datacenters.map((one) => ({ ...one, staleSince: seen.asOf }));
+  const state = hostStateOf({ ...seen, datacenters }, NODE4);
+  expect([state, english(HOST_WORDS[state].text)]).toEqual(['out-of-sight', 'Unreachable']);
 });
 
 describe('the figures of a host', () => {

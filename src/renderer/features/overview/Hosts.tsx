@@ -101,7 +101,7 @@ function Row({ node, state, current, liveState }: RowProps) {
   const host = useHosts().get(node.name) ?? node.name;
   const hostState = liveState && hostStateOf(liveState, { host, node: node.name });
   // The state of a lost host says it all.
-  const isLost = hostState === 'unreachable';
+  const isLost = hostState === 'unreachable' || hostState === 'out-of-sight';
   const agent = STATE_WORDS[node.state];
   const needsAttention = current && !isLost && (agent.tone === 'bad' || agent.tone === 'warn');
   const consul = [
