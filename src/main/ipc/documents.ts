@@ -1,8 +1,9 @@
 /** Request handlers for documents, drafts and recent files. */
-import { sha256Hex } from '../../shared/digest.js';
+
 import { RaftyardError } from '../../shared/errors.js';
 import type { OpenedDocument } from '../../shared/ipc/index.js';
 import { msg } from '../../shared/text/index.js';
+import { sha256 } from '../lib/sha256.js';
 import { compareFile, refuseChangedFile } from '../store/document-file.js';
 import type { DraftStore, LayoutStore } from '../store/drafts.js';
 import { clusterIdOf, originalOf } from '../store/drafts.js';
@@ -123,7 +124,7 @@ export function documentHandlers(deps: DocumentDeps) {
       if (found === null) return null;
       const { digest, ...draft } = found;
       const onDisk = draft.path === null ? null : await readTopologyFile(draft.path).catch(() => null);
-      return onDisk !== null && sha256Hex(onDisk) === digest ? { ...draft, savedText: onDisk } : draft;
+      return onDisk !== null && sha256(onDisk) === digest ? { ...draft, savedText: onDisk } : draft;
     },
   } satisfies SomeHandlers;
 }

@@ -1,9 +1,9 @@
 /** Compares the app's open document with its file, which editors, git and the command line also write. */
 import { stat } from 'node:fs/promises';
-import { sha256Hex } from '../../shared/digest.js';
 import { RaftyardError, toEnvelope } from '../../shared/errors.js';
 import type { FileReading } from '../../shared/ipc/documents.js';
 import { msg } from '../../shared/text/index.js';
+import { sha256 } from '../lib/sha256.js';
 import { pause } from '../lib/wait.js';
 import { readTopologyFile } from './topology-file.js';
 
@@ -24,7 +24,7 @@ async function read(path: string, digest: string | null): Promise<FileReading> {
   if (stamp === MISSING) return { kind: 'missing', stamp };
   try {
     const text = await readTopologyFile(path);
-    return sha256Hex(text) === digest ? { kind: 'same', stamp } : { kind: 'changed', stamp, text };
+    return sha256(text) === digest ? { kind: 'same', stamp } : { kind: 'changed', stamp, text };
   } catch (error) {
     return { kind: 'unreadable', stamp, error: toEnvelope(error) };
   }

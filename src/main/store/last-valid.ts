@@ -2,7 +2,7 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { sha256Hex } from '../../shared/digest.js';
+import { sha256 } from '../lib/sha256.js';
 import { writeFileAtomic } from './atomic.js';
 import { readJson } from './json-file.js';
 
@@ -18,19 +18,19 @@ export class LastValidStore {
   }
 
   #file(path: string): string {
-    return join(this.#folder, `${sha256Hex(path)}.json`);
+    return join(this.#folder, `${sha256(path)}.json`);
   }
 
   /** Records a save. @param valid undefined if the saved text is valid itself, or never was */
   async write(path: string, saved: string, valid: string | undefined): Promise<void> {
     const file = this.#file(path);
     if (valid === undefined) await rm(file, { force: true });
-    else await writeFileAtomic(file, JSON.stringify({ digest: sha256Hex(saved), text: valid }), 0o600);
+    else await writeFileAtomic(file, JSON.stringify({ digest: sha256(saved), text: valid }), 0o600);
   }
 
   /** Returns the valid version that preceded a saved text; undefined if none is known. */
   read(path: string, saved: string): string | undefined {
     const found = readJson(this.#file(path), schema, null);
-    return found !== null && found.digest === sha256Hex(saved) ? found.text : undefined;
+    return found !== null && found.digest === sha256(saved) ? found.text : undefined;
   }
 }

@@ -10,7 +10,7 @@ export interface DoctorResult {
   readonly cluster: string;
   /** ISO 8601 */
   readonly asOf: string;
-  /** `unknown`: no fault was seen, but the leader, voters, members or service health could not be read. */
+  /** `unknown`: no fault was seen, but the leader, voters, members or service health could not be read, or another reading failed that could have shown one. */
   readonly health: 'healthy' | 'faulty' | 'unknown';
   /** The entries of the document's `expect`; absent if it has none. */
   readonly expected?: readonly ExpectedState[];

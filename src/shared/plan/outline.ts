@@ -164,11 +164,7 @@ export function outlineOf(plan: Plan, lastMs?: number, hasHostLines = false): re
         : { text: msg`Cleans up ${host}, the old host of ${node}.`, lasting: false },
     ),
     ...hostLine(lost, msg`Deletes the daily snapshots on ${nameList(lost)}: this cannot be undone.`, true),
-    ...line(
-      hasHostLines ? [...emptied, ...lost] : [],
-      msg`The deletions above cannot be undone.`,
-      true,
-    ),
+    ...line(hasHostLines ? [...emptied, ...lost] : [], msg`The deletions above cannot be undone.`, true),
     ...(issues.some(({ code }) => code === 'upgrade')
       ? [{ text: msg`The Consul upgrade cannot be undone.`, lasting: true }]
       : []),

@@ -116,12 +116,15 @@ export function outageMessage(host: string, outage: DnsOutage): Message {
 }
 
 /** Raftyard restarts Docker on a busy host only if the document allows it. */
-export const RESTART_ADVICE = offering(
-  withRestartWarning(
-    msg`Docker reads its DNS settings only when it starts. To let Raftyard restart it, set dns.restartDocker: true and apply the document. Or run \`systemctl restart docker\` on the host yourself, and then apply again.`,
-  ),
-  'dns-restart',
-);
+const restartAdvice = (apply: Message | '') =>
+  offering(
+    withRestartWarning(
+      msg`Docker reads its DNS settings only when it starts. To let Raftyard restart it, set dns.restartDocker: true and apply the document${apply}. Or run \`systemctl restart docker\` on the host yourself, and then apply again.`,
+    ),
+    'dns-restart',
+  );
+
+export const RESTART_ADVICE = restartAdvice(suggest('apply'));
 
 export const recreateAdvice = (address: string): Message =>
   msg`Recreate the containers that opted in with \`dns: [${address}]\` in Compose, or \`--dns ${address}\` for docker run.`;
@@ -134,9 +137,9 @@ export function outageHint(outage: DnsOutage): Message {
       return msg`On the host, run \`${command}\`. Then keep NetworkManager or systemd-networkd from managing ${device}.`;
     }
     case 'bridge-moved':
-      return msg`Apply the document to move the resolver${suggest('apply')}. ${outage.isDefault ? RESTART_ADVICE : recreateAdvice(outage.to)}`;
+      return msg`Apply the document to move the resolver${suggest('apply')}. ${outage.isDefault ? restartAdvice('') : recreateAdvice(outage.to)}`;
     case 'file-replaced':
-      return msg`Apply the document to restore the setting, which keeps the rest of the file${suggest('apply')}. ${RESTART_ADVICE}`;
+      return msg`Apply the document to restore the setting, which keeps the rest of the file${suggest('apply')}. ${restartAdvice('')}`;
     case 'restart-due':
       return RESTART_ADVICE;
     case 'former-address':

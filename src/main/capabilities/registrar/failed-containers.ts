@@ -9,7 +9,6 @@ import { reasonMessage, reasonSeverity } from '../../../shared/capabilities/regi
 import { sharedNetwork } from '../../../shared/capabilities/registrar/labels/ports.js';
 import type { RegistrarStatus } from '../../../shared/capabilities/registrar/labels/status.js';
 import type { ContainerMapping, Reason } from '../../../shared/capabilities/registrar/labels/types.js';
-import { groupName } from '../../../shared/capabilities/registrar/live/containers.js';
 import { OWN_LABELS } from '../../../shared/desired/own-containers.js';
 import { mayBeWorker } from '../../../shared/desired/workers.js';
 import { stillRuns } from '../../../shared/live/failure.js';
@@ -19,6 +18,7 @@ import type { CrashedWorker } from '../../../shared/live/types.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { defined } from '../../../shared/values/defined.js';
+import { groupName } from '../../../shared/values/group-name.js';
 import type { NodeLocation } from '../../engine/agents/servers.js';
 import type { HostConnection } from '../../host/types.js';
 import type { LabeledContainers } from '../contract.js';

@@ -1,11 +1,11 @@
 /** Finds the containers that have an expected name in Docker's list. */
 import type Docker from 'dockerode';
-import { groupName } from '../../../shared/capabilities/registrar/live/containers.js';
 import { OWN_LABELS } from '../../../shared/desired/own-containers.js';
 import type { ExpectedContainer } from '../../../shared/live/expected/evidence.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { defined } from '../../../shared/values/defined.js';
 import { isExpected } from '../../../shared/values/expected.js';
+import { groupName } from '../../../shared/values/group-name.js';
 
 const NAME_LABEL = /^SERVICE_(\d+_)?NAME$/;
 

@@ -2,7 +2,6 @@
 
 import { redeployPath } from '../../../shared/capabilities/registrar/desired/paths.js';
 import { REDEPLOY_MARK } from '../../../shared/capabilities/registrar/desired/redeploy.js';
-import { groupName } from '../../../shared/capabilities/registrar/live/containers.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { groupBy } from '../../../shared/group-by.js';
 import { SERVICE_CHECK } from '../../../shared/live/maintenance.js';
@@ -10,6 +9,7 @@ import type { ContainerTarget } from '../../../shared/operations/start-container
 import { visibleIn } from '../../../shared/reading.js';
 import { msg } from '../../../shared/text/index.js';
 import { isExpected } from '../../../shared/values/expected.js';
+import { groupName } from '../../../shared/values/group-name.js';
 import { inspectContainers } from '../../capabilities/registrar/containers.js';
 import { composeNames } from '../../capabilities/registrar/crashes.js';
 import { registrarHealth } from '../../capabilities/registrar/health.js';

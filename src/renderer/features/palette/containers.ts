@@ -1,11 +1,12 @@
 /** Finds the containers of all hosts, by their names, services and images, and what can be done to them. */
 import { Container, RotateCw, ScrollText, Square } from 'lucide-react';
 import { useMemo } from 'react';
-import { groupName, type ListedContainer } from '../../../shared/capabilities/registrar/live/containers.js';
+import type { ListedContainer } from '../../../shared/capabilities/registrar/live/containers.js';
 import { groupBy } from '../../../shared/group-by.js';
 import { titleOf } from '../../../shared/operations/start-container/types.js';
 import { msg } from '../../../shared/text/index.js';
 import { allNodes } from '../../../shared/topology/index.js';
+import { groupName } from '../../../shared/values/group-name.js';
 import { showContainerLog, showServiceLog } from '../../commands/pages.js';
 import { changeContainers, changesOfListed, restartAll } from '../../commands/start-container.js';
 import { useDocument, validTopology } from '../../stores/document.js';

@@ -1,7 +1,5 @@
 /** Collects what a datacenter has of an expected service, in its catalog and on its hosts. Pure. */
 import { oncePer } from '../../memo.js';
-import { credibleCopies } from '../../plan/open-work/claims.js';
-import { openAmong, type WorkSummary } from '../../plan/open-work/rules.js';
 import { visibleIn } from '../../reading.js';
 import type { ExpectedService } from '../../values/expected.js';
 import { matches } from '../../values/mutes.js';
@@ -10,6 +8,7 @@ import { isMaintenanceCheck } from '../maintenance.js';
 import { mergedMembers } from '../merge.js';
 import { type Candidate, isInDns } from '../names/verdict.js';
 import { redeploysIn } from '../redeploys.js';
+import { nodesBeingChanged } from '../rules/being-changed.js';
 import type { ExpectedContainer } from './evidence.js';
 
 /** An instance that is not healthy, or a container that should provide one. */
@@ -30,48 +29,6 @@ export interface Tally {
   /** The hosts that may run it as an unlabeled container, and whose containers are not known. */
   readonly unread: readonly { readonly host: string; readonly isPending: boolean }[];
 }
-
-/** These stop neither an agent nor Docker. */
-const HARMLESS: readonly WorkSummary['operation'][] = [
-  'images',
-  'token',
-  'keys',
-  'consul',
-  'leadership',
-  'unknown',
-];
-
-/** A run that was killed on another computer keeps its lock for good, and looks like one that goes on. */
-const LOCK_EXCUSES_MS = 30 * 60_000;
-
-function mayBeRunning({ state, at }: WorkSummary, { startedAt, datacenters }: Evidence): boolean {
-  if (state !== 'locked') return state === 'running';
-  const answers = datacenters.flatMap(({ servers }) => servers.map(({ answeredAt }) => answeredAt ?? 0));
-  return Math.abs(Math.max(startedAt, ...answers) - Date.parse(at)) < LOCK_EXCUSES_MS;
-}
-
-/** Returns the nodes that a running change concerns. Its scope, if it has one, lists nodes, hosts or a datacenter. */
-const nodesBeingChanged = oncePer((evidence: Evidence): ReadonlySet<string> => {
-  const { datacenters, survey } = evidence;
-  const nodes = datacenters.flatMap(({ name: datacenter, planned }) =>
-    (planned ?? []).map((node) => ({ ...node, datacenter })),
-  );
-  const nodeOn = new Map(nodes.map(({ host, name }) => [host, name]));
-  const records = survey.hosts.map(({ host, health, work }) => ({
-    host,
-    node: nodeOn.get(host),
-    work: (work ? visibleIn(work) : visibleIn(health)?.work) ?? [],
-  }));
-  const servers = new Set(nodes.flatMap(({ role, host }) => (role === 'server' ? host : [])));
-  const scopes = openAmong(credibleCopies(records, servers))
-    .filter((work) => mayBeRunning(work, evidence) && !HARMLESS.includes(work.operation))
-    .map(({ scope }) => scope?.split(','));
-  const isChanged = ({ name, host, datacenter }: (typeof nodes)[number]): boolean =>
-    scopes.some(
-      (scope) => scope === undefined || [name, host, datacenter].some((one) => scope.includes(one)),
-    );
-  return new Set(nodes.filter(isChanged).map(({ name }) => name));
-});
 
 const nodesInMaintenance = oncePer(
   ({ checks }: DatacenterEvidence): ReadonlySet<string> =>

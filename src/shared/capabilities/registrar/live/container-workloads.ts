@@ -1,7 +1,8 @@
 /** Turns one container into workloads. Pure. */
 import { type FailureState, withFlags } from '../../../live/failure.js';
 import type { PortReach } from '../../../probes/reach.js';
-import { type ContainerService, groupName, type ListedContainer } from './containers.js';
+import { groupName } from '../../../values/group-name.js';
+import type { ContainerService, ListedContainer } from './containers.js';
 import { type Crash, OVERTAKEN, type ReportedCrash } from './crashes.js';
 import type { Workload, WorkloadState } from './workload.js';
 

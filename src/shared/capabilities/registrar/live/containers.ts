@@ -137,11 +137,3 @@ export interface ClusterContainers {
   /** Hosts that have a node, in the order of the document. */
   readonly hosts: readonly HostContainers[];
 }
-
-/** Returns the name that Compose's replicas have in common, or else the container's own. */
-export const groupName = ({
-  name,
-  project,
-  composeService,
-}: Pick<ListedContainer, 'name' | 'project' | 'composeService'>): string =>
-  project === undefined || composeService === undefined ? name : `${project}-${composeService}`;

@@ -3,7 +3,8 @@ import { groupBy } from '../../../group-by.js';
 import { candidateOf, isInDns } from '../../../live/names/verdict.js';
 import type { LiveService } from '../../../live/types.js';
 import type { ExpectedService } from '../../../values/expected.js';
-import { groupName, type ListedContainer } from './containers.js';
+import { groupName } from '../../../values/group-name.js';
+import type { ListedContainer } from './containers.js';
 
 export interface Proposal {
   readonly entry: ExpectedService;
