@@ -3,8 +3,7 @@
 import { RaftyardError } from '../../shared/errors.js';
 import type { OpenedDocument } from '../../shared/ipc/index.js';
 import { msg } from '../../shared/text/index.js';
-import { sha256 } from '../lib/sha256.js';
-import { compareFile, refuseChangedFile } from '../store/document-file.js';
+import { compareFile, hasDigest, refuseChangedFile } from '../store/document-file.js';
 import type { DraftStore, LayoutStore } from '../store/drafts.js';
 import { clusterIdOf, originalOf } from '../store/drafts.js';
 import type { RecentStore } from '../store/recent.js';
@@ -124,7 +123,7 @@ export function documentHandlers(deps: DocumentDeps) {
       if (found === null) return null;
       const { digest, ...draft } = found;
       const onDisk = draft.path === null ? null : await readTopologyFile(draft.path).catch(() => null);
-      return onDisk !== null && sha256(onDisk) === digest ? { ...draft, savedText: onDisk } : draft;
+      return onDisk !== null && hasDigest(onDisk, digest) ? { ...draft, savedText: onDisk } : draft;
     },
   } satisfies SomeHandlers;
 }

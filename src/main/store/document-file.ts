@@ -24,7 +24,7 @@ async function read(path: string, digest: string | null): Promise<FileReading> {
   if (stamp === MISSING) return { kind: 'missing', stamp };
   try {
     const text = await readTopologyFile(path);
-    return sha256(text) === digest ? { kind: 'same', stamp } : { kind: 'changed', stamp, text };
+    return hasDigest(text, digest) ? { kind: 'same', stamp } : { kind: 'changed', stamp, text };
   } catch (error) {
     return { kind: 'unreadable', stamp, error: toEnvelope(error) };
   }
@@ -65,3 +65,6 @@ export async function refuseChangedFile(path: string, digest: string | null, nex
   if (found?.kind === 'changed' && found.text !== next)
     throw new RaftyardError('conflict', msg`${path} was changed by another program, and was not overwritten`);
 }
+
+export const hasDigest = (text: string, digest: string | null | undefined): boolean =>
+  sha256(text) === digest;

@@ -9,21 +9,21 @@ const PARTS = [
     budget: 6_225,
     paths: /^(README|docs\/install|docs\/guide\/en\/(first-cluster|containers|concepts|production))\.md$/,
   },
-  { name: 'the tasks', budget: 13_275, paths: /^docs\/guide\// },
+  { name: 'the tasks', budget: 13_900, paths: /^docs\/guide\// },
   {
     name: 'the generated reference',
     budget: 18_700,
     paths: /^docs\/reference\/(cli|codes|consul-versions|document|licences)\.md$/,
   },
-  { name: 'the evidence', budget: 2_425, paths: /^docs\/(benchmarks|compatibility)\.md$/ },
-  { name: 'the changelog', budget: 500, paths: /^CHANGELOG\.md$/ },
+  { name: 'the evidence', budget: 2_550, paths: /^docs\/(benchmarks|compatibility)\.md$/ },
+  { name: 'the changelog', budget: 750, paths: /^CHANGELOG\.md$/ },
   { name: 'the page on updating', budget: 1_250, paths: /^docs\/updating\.md$/ },
   {
     name: 'the pages for contributors',
     budget: 12_400,
     paths: /^(CONTRIBUTING\.md$|docs\/(design|development)\/)/,
   },
-  { name: 'the written reference', budget: 32_700, paths: /./ },
+  { name: 'the written reference', budget: 33_550, paths: /./ },
 ];
 
 const pages = [

@@ -15,11 +15,9 @@ import { inTime } from '../../lib/wait.js';
 import { eachContainer } from '../../probes/container/each-container.js';
 import { whyExited } from '../agents/last-log-lines.js';
 import { expectedAmong } from './expected-containers.js';
-import type { Observer } from './observer.js';
+import { isInDocker, type Observer } from './observer.js';
 
 const TIMEOUT_MS = 10_000;
-
-export const isInDocker = ({ unmanaged }: Host): boolean => (unmanaged?.form ?? 'container') === 'container';
 
 /** If Docker restarts a container on a full disk, it cannot store the new state, and keeps listing it as restarting. */
 async function stateOf(docker: Docker, { Id }: Docker.ContainerInfo): Promise<string | undefined> {

@@ -27,7 +27,7 @@ import { parseUsage, usageScript } from '../../probes/usage.js';
 import { directoryOf } from '../state/adoption-record.js';
 import { type Identity, PRINT_STATE, parseStateFile } from '../state/state-file.js';
 import { parseWork, printWork, readWork } from '../state/work-files.js';
-import { isInDocker } from './containers.js';
+import { isInDocker } from './observer.js';
 
 /**
  * Prints the clock, the disks, the state file if the user may read it, the result and time of the last daily snapshot, the listening

@@ -26,7 +26,6 @@ import type { ConsulApi, ConsulApiOptions } from '../../consul/client.js';
 import { attempt } from '../../consul/reading.js';
 import type { HostConnection } from '../../host/types.js';
 import type { ClusterAccess } from '../access/index.js';
-import { isInDocker } from './containers.js';
 import { HostLink } from './link.js';
 
 /** A way to ask about a datacenter. */
@@ -245,3 +244,5 @@ export class Observer {
     for (const link of this.links.values()) link.close();
   }
 }
+
+export const isInDocker = ({ unmanaged }: Host): boolean => (unmanaged?.form ?? 'container') === 'container';
