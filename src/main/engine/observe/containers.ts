@@ -7,7 +7,7 @@ import type { ObservedContainer } from '../../../shared/live/evidence.js';
 import type { ExpectedContainer } from '../../../shared/live/expected/evidence.js';
 import type { ContainerState } from '../../../shared/live/index.js';
 import { msg } from '../../../shared/text/index.js';
-import type { Host, Node, Topology } from '../../../shared/topology/types.js';
+import type { Node, Topology } from '../../../shared/topology/types.js';
 import { orNull } from '../../host/docker/errors.js';
 import { isNoAnswer } from '../../host/no-answer.js';
 import type { HostConnection } from '../../host/types.js';

@@ -20,6 +20,7 @@ import { reuse } from '../../../shared/live/merge.js';
 import type { AbsentInstance } from '../../../shared/live/names/types.js';
 import { complete, partial, type Reading, unavailable } from '../../../shared/reading.js';
 import { msg } from '../../../shared/text/index.js';
+import type { Host } from '../../../shared/topology/types.js';
 import { defined } from '../../../shared/values/defined.js';
 import { expectedServices } from '../../../shared/values/expected.js';
 import type { ConsulApi, ConsulApiOptions } from '../../consul/client.js';
