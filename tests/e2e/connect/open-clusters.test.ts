@@ -78,8 +78,8 @@ it('opens a second cluster beside the first, without its edits', async () => {
   await expect
     .poll(() => part('cluster-tab').allTextContents(), LONG)
     .toEqual([
-      expect.stringMatching(/^trialstagingHealthy/),
-      expect.stringMatching(/^shopproductionHealthy/),
+      expect.stringMatching(/^trialstagingConsul is healthy/),
+      expect.stringMatching(/^shopproductionConsul is healthy/),
     ]);
   await tab('trial').getByRole('img', { name: 'not saved' }).waitFor();
   expect(await findings(app.page)).toEqual([]);
@@ -269,8 +269,8 @@ it('opens the same clusters after a restart, each on its page', async () => {
   await expect
     .poll(() => part('cluster-tab').allTextContents(), LONG)
     .toEqual([
-      expect.stringMatching(/^trialstagingHealthy/),
-      expect.stringMatching(/^shopproductionHealthy/),
+      expect.stringMatching(/^trialstagingConsul is healthy/),
+      expect.stringMatching(/^shopproductionConsul is healthy/),
     ]);
   expect(opened()).toEqual(before);
 });
