@@ -20,13 +20,13 @@ import { reuse } from '../../../shared/live/merge.js';
 import type { AbsentInstance } from '../../../shared/live/names/types.js';
 import { complete, partial, type Reading, unavailable } from '../../../shared/reading.js';
 import { msg } from '../../../shared/text/index.js';
+import type { Host } from '../../../shared/topology/types.js';
 import { defined } from '../../../shared/values/defined.js';
 import { expectedServices } from '../../../shared/values/expected.js';
 import type { ConsulApi, ConsulApiOptions } from '../../consul/client.js';
 import { attempt } from '../../consul/reading.js';
 import type { HostConnection } from '../../host/types.js';
 import type { ClusterAccess } from '../access/index.js';
-import { isInDocker } from './containers.js';
 import { HostLink } from './link.js';
 
 /** A way to ask about a datacenter. */
@@ -245,3 +245,5 @@ export class Observer {
     for (const link of this.links.values()) link.close();
   }
 }
+
+export const isInDocker = ({ unmanaged }: Host): boolean => (unmanaged?.form ?? 'container') === 'container';
