@@ -11,14 +11,14 @@ import {
   type NameAnswer,
   type Rival,
 } from '../../shared/operations/start-container/types.js';
-import { msg } from '../../shared/text/index.js';
-import { call, cancelTask, newTask } from '../lib/ipc.js';
+import { type Message, msg } from '../../shared/text/index.js';
+import { call, cancelTask, listen, newTask } from '../lib/ipc.js';
 import { refreshHostContainers } from '../stores/host-containers.js';
 import { closeDialog, useUi } from '../stores/ui.js';
 import { notify, notifyError } from './notify.js';
 
 export type StartStep =
-  | { readonly at: 'starting' }
+  | { readonly at: 'starting'; readonly turn?: Message }
   | { readonly at: 'asking'; readonly rivals: readonly Rival[] }
   | { readonly at: 'waiting'; readonly wasRunning: boolean; readonly isWorker: boolean }
   | { readonly at: 'done'; readonly wasRunning: boolean; readonly answer: NameAnswer }
@@ -104,6 +104,9 @@ export async function changeContainers(
     return isOpen;
   };
   open({ at: 'starting' });
+  const unlisten = listen('task:note', (note) => {
+    if (note.task === task) show({ at: 'starting', turn: msg`${note.title}` });
+  });
   try {
     const result = await call('live:start-container', {
       task,
@@ -129,6 +132,7 @@ export async function changeContainers(
     if (!show({ at: 'failed', error })) notifyError(cause);
     else if (error.code === 'cancelled') closeDialog();
   } finally {
+    unlisten();
     refresh();
   }
 }

@@ -6,6 +6,7 @@ import { judgeTarget } from '../../../src/main/operations/start-container/crashe
 import { define } from '../../../src/main/operations/start-container/definition.js';
 import { rivalsIn } from '../../../src/main/operations/start-container/rivals.js';
 import { runningIn } from '../../../src/main/operations/start-container/running.js';
+import { takeTurns } from '../../../src/main/operations/start-container/turns.js';
 import { mappingOptions } from '../../../src/shared/capabilities/registrar/desired/container.js';
 import { mapContainers } from '../../../src/shared/capabilities/registrar/labels/mapping.js';
 import type {
@@ -158,6 +159,16 @@ it.each([
   expect(early?.ended).toEqual(asks ? { state: 'needs-confirmation', rivals } : undefined);
   // A production cluster asks for its name only once the start is to happen beside another instance.
   expect(typeof confirmation === 'function' && confirmation({ runs: false, rivals })).toHaveLength(effects);
+});
+
+it('says whose turn it is before it connects to that host', async () => {
+  const connector = { connect: () => Promise.reject(new Error('no route')) };
+  const turns = [TARGET, { ...TARGET, host: 'docker02' }].map((one) => ({ containers: [one] }));
+  const said: string[] = [];
+  const access = { topology, context: { connector } };
+  const restart = takeTurns(access as never, 'restart', turns as never, (one) => said.push(english(one)));
+  await expect(restart).rejects.toThrow('no route');
+  expect(said).toEqual(['Now on docker01 (1 of 2)']);
 });
 
 const serving = (more: Partial<ContainerService>) => ({

@@ -7,7 +7,7 @@ import {
   type StartResult,
   titleOf,
 } from '../../../shared/operations/start-container/types.js';
-import { msg } from '../../../shared/text/index.js';
+import { type Message, msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { type ClusterAccess, openCluster } from '../../engine/access/index.js';
 import type { Operation } from '../../engine/runner/operation.js';
@@ -23,6 +23,8 @@ import { askDocker, takeTurns } from './turns.js';
 interface Request extends ContainerRequest {
   /** The keys of the rivals that the user has seen and confirmed. */
   readonly confirmed: readonly string[];
+  /** Learns whose turn it is, if several hosts take turns. */
+  readonly onTurn?: (title: Message) => void;
 }
 
 interface Review {
@@ -82,7 +84,7 @@ export function define(topology: Topology, request: Request): Operation<Review, 
     history: () => ({ operation: change, title, hosts }),
     run: async ({ turns = [] }, site) => {
       if (change !== 'start') {
-        await takeTurns(accessOf(site), change, turns);
+        await takeTurns(accessOf(site), change, turns, request.onTurn);
         return { state: change === 'stop' ? 'stopped' : 'started' };
       }
       const [target] = targets;

@@ -49,7 +49,11 @@ export interface Surroundings {
   isExpected(name: string, datacenter: string): boolean;
 }
 
-const effect = (key: string, message: Message): Rival => ({ key, kind: 'effect', message });
+const effect = (key: string, message: Message, kind: Rival['kind'] = 'effect'): Rival => ({
+  key,
+  kind,
+  message,
+});
 const lower = (name: string): string => name.toLowerCase();
 const distinct = (names: readonly string[]): string[] => [...new Set(names)];
 
@@ -95,7 +99,11 @@ function restartEffects(
   const isUnprotected = redeploy === undefined && workers.length < containers.length && lost.length === 0;
   return [
     ...[...lost, ...workers].map((name) =>
-      effect(`down ${host} ${name}`, msg`${name} will be down until it has started again on ${host}.`),
+      effect(
+        `down ${host} ${name}`,
+        msg`${name} will be down until it has started again on ${host}.`,
+        'outage',
+      ),
     ),
     ...(isUnprotected
       ? [effect(`direct ${host}`, msg`Requests that reach ${host} during the restart will fail.`)]
@@ -149,12 +157,13 @@ export function planStop(hosts: readonly Turn['containers'][], surroundings: Sur
       isRemovedOnStop
         ? msg`Docker will delete the container ${name} with its anonymous volumes, because it was started with --rm.`
         : msg`The container ${name} stays stopped until you start it. Its data is kept.`,
+      isRemovedOnStop ? 'effect' : 'note',
     );
   return {
     turns: hosts.map((ofHost) => ({ containers: ofHost })),
     rivals: [
       ...lost.map((name) =>
-        effect(`last ${name}`, msg`${name} will be down: it has no other healthy instance.`),
+        effect(`last ${name}`, msg`${name} will be down: it has no other healthy instance.`, 'outage'),
       ),
       ...distinct(expected).map((name) =>
         effect(

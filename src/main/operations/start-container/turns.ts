@@ -2,7 +2,7 @@
 
 import { redeployPath } from '../../../shared/capabilities/registrar/desired/paths.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import { msg, nameList } from '../../../shared/text/index.js';
+import { type Message, msg, nameList } from '../../../shared/text/index.js';
 import type { ClusterAccess } from '../../engine/access/index.js';
 import { dockerError, dockerStatus } from '../../host/docker/errors.js';
 import type { HostConnection } from '../../host/types.js';
@@ -76,11 +76,13 @@ export async function takeTurns(
   access: ClusterAccess,
   change: 'restart' | 'stop',
   turns: readonly Turn[],
+  onTurn?: (title: Message) => void,
 ): Promise<void> {
   const { topology, context } = access;
-  for (const turn of turns) {
+  for (const [index, turn] of turns.entries()) {
     const { containers, redeploy } = turn;
     context.signal?.throwIfAborted();
+    if (turns.length > 1) onTurn?.(msg`Now on ${containers[0].host} (${index + 1} of ${turns.length})`);
     await withHost(placeOf(topology, containers[0]).host, context, async (connection) => {
       if (redeploy !== undefined) return await redeployOn(access, connection, containers, redeploy);
       for (const container of containers) await askDocker(connection, change, container);

@@ -2,7 +2,7 @@ import { Button, Loader } from '@mantine/core';
 import type { ReactNode } from 'react';
 import { type NameAnswer, type Rival, titleOf } from '../../../shared/operations/start-container/types.js';
 import { type Message, moreSimilar, msg } from '../../../shared/text/index.js';
-import { showContainerLog } from '../../commands/pages.js';
+import { showServiceLog } from '../../commands/pages.js';
 import { changeContainers, closeStart, type StartDialog } from '../../commands/start-container.js';
 import { useSay } from '../../i18n/index.js';
 import { byHost } from '../../lib/by-host.js';
@@ -21,6 +21,8 @@ const TONES: Readonly<Record<NameAnswer['state'], Tone>> = {
   silent: 'warn',
   unknown: 'muted',
 };
+
+const EFFECT_TONES: Partial<Record<Rival['kind'], Tone>> = { outage: 'bad', effect: 'warn' };
 
 const SHOWN_RIVALS = 6;
 
@@ -42,7 +44,7 @@ const WORDS = {
 export function StartContainerDialog(dialog: StartDialog) {
   const say = useSay();
   const { request, step, task } = dialog;
-  const [{ host, name }] = request.targets;
+  const [{ name }] = request.targets;
   const close = (): void => closeStart(dialog);
   const isBefore = step.at === 'starting' || step.at === 'asking';
   // After a failure, the log to read is that of the host that failed.
@@ -67,7 +69,7 @@ export function StartContainerDialog(dialog: StartDialog) {
             label={msg`Logs`}
             onClick={() => {
               close();
-              showContainerLog(failed?.host ?? host, failed?.name ?? name);
+              showServiceLog(failed?.name ?? name, failed ? [failed] : request.targets);
             }}
             data-testid="started-logs"
           />
@@ -99,7 +101,13 @@ function Step({ step, request: { change } }: StartDialog) {
     return change === 'start' ? <Question rivals={step.rivals} /> : <Effects rivals={step.rivals} />;
   if (step.at === 'stopped') return <Line mark={<Dot tone="muted" />} text={words.done} />;
   const busy = <Loader size={14} aria-hidden />;
-  if (step.at === 'starting') return <Line mark={busy} text={words.working} />;
+  if (step.at === 'starting')
+    return (
+      <>
+        <Line mark={step.turn ? <Dot tone="muted" /> : busy} text={words.working} />
+        {step.turn && <Line mark={busy} text={step.turn} />}
+      </>
+    );
   return (
     <>
       <Line
@@ -131,7 +139,7 @@ function Line({ mark, text }: { readonly mark: ReactNode; readonly text: Message
 
 function Effects({ rivals }: { readonly rivals: readonly Rival[] }) {
   return rivals.map(({ key, kind, message }) => (
-    <Line key={key} mark={<Dot tone={kind === 'effect' ? 'warn' : 'muted'} />} text={message} />
+    <Line key={key} mark={<Dot tone={EFFECT_TONES[kind] ?? 'muted'} />} text={message} />
   ));
 }
 

@@ -28,11 +28,11 @@ export function titleOf({ change, targets }: ContainerRequest): Message {
   return msg`Restart ${listOf('name')} on ${listOf('host')}`;
 }
 
-/** A reason to ask first: an effect of a restart or a stop, another instance of one of the container's services, a place where one may run unseen, that it is a worker, which may be a job, or that it has not crashed. */
+/** A reason to ask first: an outage, another effect or a harmless note of a restart or a stop, another instance of one of the container's services, a place where one may run unseen, that it is a worker, which may be a job, or that it has not crashed. */
 export interface Rival {
   /** Identifies it in the user's confirmation. */
   readonly key: string;
-  readonly kind: 'instance' | 'unread' | 'worker' | 'stopped' | 'effect';
+  readonly kind: 'instance' | 'unread' | 'worker' | 'stopped' | 'outage' | 'effect' | 'note';
   readonly message: Message;
 }
 
