@@ -50,7 +50,7 @@ it('fails status and doctor, also in a saved report, for what is missing', async
   ]) {
     const { code, stdout } = await cli(command);
     expect(code, stdout).toBe(1);
-    expect(stdout).toContain(' is down · 0 of 2 services · unhealthy');
+    expect(stdout).toContain(' is down · 0 of 2 services up · unhealthy');
     expect(stdout).toContain(`${site} is down: it responds with status 500`);
     expect(stdout).toContain('service web is degraded: it has 1 of 2 expected instances');
     expect(stdout).toContain('service db is down: it is expected, but has no instance');

@@ -217,6 +217,12 @@ it.each<[string, string, string, Evidence]>([
     expecting(undefined, visited('up', 'https://blog.example'), visited('silent'), online),
   ],
   [
+    'shop.example is down · 1 of 1 service up · unhealthy',
+    'shop.example is down · 1 of 1 service up · Consul is healthy',
+    'bad',
+    expecting({}, web(BOTH), visited('silent'), online),
+  ],
+  [
     'shop.example cannot be checked · health unknown',
     'shop.example cannot be checked · Consul is healthy',
     'muted',

@@ -157,6 +157,15 @@ describe('the table', () => {
     expect(reach).toBe('unknown');
   });
 
+  it.each([
+    ['down', true],
+    ['excused', false],
+  ] as const)('judges a stopped container by its entry in expect, which is %s', (state, isDown) => {
+    const expected = [{ service: 'old', state, healthy: 0 }];
+    const { rows } = tableIn({ ...liveStateOf(healthy()), expected });
+    expect(rows.find(({ name }) => name === 'old')?.isDown).toBe(isDown);
+  });
+
   it('marks a host whose private ports are known to be open', () => {
     const open = host('node1', [], { reach: 'network', openPorts: [], gateways: ['host-node2'] });
     expect(tableIn(liveStateOf(healthy()), [open]).notes).toEqual([['Check private ports', 'warn']]);

@@ -1,6 +1,7 @@
 import { CircleAlert, CircleCheck, CircleDashed, History, TriangleAlert } from 'lucide-react';
 import { useState } from 'react';
 import type { Health } from '../../../shared/doctor/headline.js';
+import { CONSUL_IS_HEALTHY } from '../../../shared/live/application-health.js';
 import type { Outline } from '../../../shared/live/outline.js';
 import { isLackOfSnapshots } from '../../../shared/live/rules/backups.js';
 import { dateTimeText, msg, plural } from '../../../shared/text/index.js';
@@ -127,6 +128,9 @@ function Headline({ state, unfinished }: { readonly state: Outline; readonly unf
   const address = useDocument(({ valid }) => valid?.topology.connection?.address);
   const otherCluster = useOtherCluster();
   const namesSite = state.applications?.expected?.some((one) => 'address' in one);
+  const title = lastKnown?.health ?? health.text;
+  const aside = ` · ${say(CONSUL_IS_HEALTHY)}`;
+  const hasAside = title.endsWith(aside);
   const facts = [
     address,
     state.health === 'unknown' && !otherCluster && say(msg`Part of the cluster cannot be seen`),
@@ -142,7 +146,8 @@ function Headline({ state, unfinished }: { readonly state: Outline; readonly unf
       </span>
       <div>
         <h1 data-testid="overview-health" data-names-site={namesSite || undefined}>
-          {lastKnown?.health ?? health.text}
+          {hasAside ? title.slice(0, -aside.length) : title}
+          {hasAside && <span>{aside}</span>}
         </h1>
         <p>{facts.filter(Boolean).join(' · ')}</p>
       </div>

@@ -176,6 +176,7 @@ function confirmationLabel(
 ): Message {
   if (code === 'host-unreachable') return msg`I have read this; continue without ${hosts}`;
   if (code === 'node-leaves') return msg`I have read this; remove Raftyard from there`;
+  if (code === 'node-dead') return msg`I have read this; the old agent will never start again`;
   if (leaving !== undefined) return msg`I accept the loss of ${scope}`;
   return loss === undefined ? msg`I have read this and confirm it` : msg`I accept the loss ${loss}`;
 }

@@ -33,13 +33,13 @@ function sitesPart(sites: readonly SiteState[]): Message[] {
   ];
 }
 
-function servicesPart(services: readonly ServiceState[], standsAlone: boolean): Message[] {
+function servicesPart(services: readonly ServiceState[], saysUp: boolean): Message[] {
   const [all, up] = [services.length, services.filter(isServing).length];
   if (all === 0) return [];
   if (services.some(({ state }) => state === 'pending')) return [msg`checking services…`];
   const unknown = services.filter(({ state }) => state === 'unknown').length;
   if (unknown === all) return [msg`services cannot be checked`];
-  const count = standsAlone
+  const count = saysUp
     ? plural(all, msg`${up} of 1 service up`, msg`${up} of ${all} services up`)
     : plural(all, msg`${up} of 1 service`, msg`${up} of ${all} services`);
   return [unknown === 0 ? count : msg`${count} (${unknown} unknown)`];
@@ -48,11 +48,16 @@ function servicesPart(services: readonly ServiceState[], standsAlone: boolean): 
 /** Returns the parts of "shop.example is up · 2 of 2 services". */
 export function expectedParts(expected: readonly ExpectedState[] = []): Message[] {
   const sites = sitesPart(expected.filter(isSite));
-  return [...sites, ...servicesPart(expected.filter(isService), sites.length === 0)];
+  // After "is down", a bare count would read as the services that are down.
+  const isSiteDown = expected.some((one) => isSite(one) && one.state === 'down');
+  return [...sites, ...servicesPart(expected.filter(isService), sites.length === 0 || isSiteDown)];
 }
 
-/** Returns the number of services that are down among the expected ones. */
-export const expectedDownIn = (expected: readonly ExpectedState[] = []): number =>
+/** Returns the expected services that are down, in lower case. */
+export const expectedNamesDown = (expected: readonly ExpectedState[] = []): ReadonlySet<string> =>
   new Set(
     expected.filter(isService).flatMap((one) => (one.state === 'down' ? one.service.toLowerCase() : [])),
-  ).size;
+  );
+
+export const expectedDownIn = (expected?: readonly ExpectedState[]): number =>
+  expectedNamesDown(expected).size;

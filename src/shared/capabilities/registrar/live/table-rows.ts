@@ -1,5 +1,6 @@
 /** The rows and cells of the table of services by host. Pure. */
 import { groupBy } from '../../../group-by.js';
+import { expectedNamesDown } from '../../../live/expected/text.js';
 import { tagOf, versionsOf } from '../../../live/image-versions.js';
 import type { LiveState } from '../../../live/index.js';
 import { type ServiceAddress, serviceAddress } from '../../../live/service-address.js';
@@ -37,7 +38,7 @@ export interface TableRow {
   readonly ports: readonly HostPort[] | undefined;
   /** Above 1, a release is not finished. */
   readonly versionCount: number;
-  /** Something has failed, and nothing else runs. */
+  /** Nothing runs, and something has failed or the document expects it. */
   readonly isDown: boolean;
 }
 
@@ -136,6 +137,7 @@ export function rowsOf(columns: readonly TableColumn[], liveState: LiveState): T
   const places = columns.flatMap((column) => column.places);
   const everything = places.flatMap(replicasAt);
   const lost = new Set(places.filter(isLost).map(({ host }) => host));
+  const missed = expectedNamesDown(liveState.expected);
   const rows = [...groupBy(everything, rowKeyOf)].map(([key, members]): TableRow => {
     const {
       replicas: [worst = members[0], ...others],
@@ -151,7 +153,7 @@ export function rowsOf(columns: readonly TableColumn[], liveState: LiveState): T
       cells: columns.map((column) => cellOf(replicas, column)),
       ports: portsOf(members)?.map((port) => withoutLostHosts(port, lost)),
       versionCount,
-      isDown: isFailure(worst.state) && replicas.every(isOut),
+      isDown: (isFailure(worst.state) || missed.has(worst.name.toLowerCase())) && replicas.every(isOut),
     };
   });
   return rows.sort((a, b) => rankOf(a) - rankOf(b) || compare(a.name, b.name));
