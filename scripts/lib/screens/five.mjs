@@ -42,7 +42,7 @@ async function connect(ui, topology) {
   await ui.part('connect').click();
   await ui
     .part('health')
-    .getByText(/leader.*docker/i)
+    .getByText(/Consul (is healthy|正常)/)
     .waitFor();
 }
 
