@@ -70,9 +70,10 @@ describe('the lifecycle of a cluster in the app', () => {
 
   it('shows a killed leader, its successor, and its return', async ({ page, main, canvas }) => {
     const topology = await rangeDocument();
-    const leader = /leader (docker0[123])/.exec((await main.health.textContent()) ?? '')?.[1] ?? '';
-    const host = topology.datacenters[0]?.nodes.find((node) => node.host === leader);
-    if (host === undefined) throw new Error(`no node on ${leader}`);
+    const nodes = topology.datacenters[0]?.nodes ?? [];
+    const states = await Promise.all(nodes.map(({ name }) => canvas.status(name).textContent()));
+    const host = nodes[states.findIndex((state) => state?.startsWith('Leader'))];
+    if (host === undefined) throw new Error(`no leader among ${states}`);
     await page.getByRole('tab', { name: 'Events' }).click();
     await rootScript(
       topology,
@@ -83,12 +84,7 @@ describe('the lifecycle of a cluster in the app', () => {
       .status(host.name)
       .filter({ hasText: /Failed|Stopped/ })
       .waitFor({ timeout: 60_000 });
-    await main.health
-      .filter({ hasText: /leader docker/ })
-      .filter({ hasNotText: leader })
-      .or(main.health.filter({ hasText: /Degraded/ }))
-      .first()
-      .waitFor({ timeout: 60_000 });
+    await main.health.filter({ hasText: /Degraded/ }).waitFor({ timeout: 60_000 });
     await page
       .getByTestId('events')
       .getByText(new RegExp(`${host.host} failed`))
