@@ -200,7 +200,7 @@ it('is reported by a watcher at its second failure in a row, and followed only w
   await watch.follow([address, { service: 'web' }]);
   expect(seen).toEqual(['up']);
   await expect.poll(() => seen.length, { timeout: 20_000 }).toBeGreaterThan(5);
-  expect(seen.slice(0, 6)).toEqual(['up', 'up', 'up', 'up', 'failed', 'up']);
+  expect(seen.slice(0, 6)).toEqual(['up', 'pending', 'up', 'pending', 'failed', 'up']);
   await watch.follow([]);
   expect(watch.visits).toEqual([]);
 }, 30_000);

@@ -29,7 +29,7 @@ interface Followed {
   first?: Promise<void>;
 }
 
-/** Asks each address every 30 seconds. One that was up stays so until it has failed twice in a row. */
+/** Asks each address every 30 seconds. One that was up is pending after one failure, and down after a second in a row. */
 export class SiteWatch {
   readonly #followed = new Map<string, Followed>();
   #isCutOff = false;
@@ -84,7 +84,7 @@ export class SiteWatch {
       signal.throwIfAborted();
       const isFirstFailure = wasUp && latest.outcome !== 'up';
       wasUp = latest.outcome === 'up';
-      if (!isFirstFailure) followed.visit = latest;
+      followed.visit = isFirstFailure ? { ...followed.visit, outcome: 'pending' } : latest;
       this.onVisit();
       asked();
       await pause(Math.max(0, began + this.everyMs - performance.now()), { signal });

@@ -1,7 +1,7 @@
 /** What is known of the entries of the document's `expect`. */
 import type { ExpectedService } from '../../values/expected.js';
 
-/** `pending`: its first reading has not arrived. */
+/** `pending`: its first reading has not arrived, or a watcher waits for an address's second failure. */
 type State = 'up' | 'down' | 'unknown' | 'pending';
 
 export interface SiteState {
