@@ -76,6 +76,12 @@ const continues = (old: LiveProblem, current: readonly LiveProblem[]): boolean =
       (old.node === undefined || one.nodes?.includes(old.node)),
   );
 
+/** Returns whether a warning about a container has given way to an error about it, as when a crash becomes a loop. */
+const hasWorsened = ({ severity, node, container }: LiveProblem, current: readonly LiveProblem[]): boolean =>
+  severity !== 'error' &&
+  container !== undefined &&
+  hasError(current.filter((one) => one.node === node && one.container?.name === container.name));
+
 /** A worker's crash is proven, and has no verdict to wait for, so it need not settle. */
 const isCrashOfWorker = ({ container }: LiveProblem): boolean =>
   container?.group !== undefined && ['down', 'looping', 'restarted'].includes(stateOf(container));
@@ -176,14 +182,20 @@ export class Alerts {
           : !despite.some((one) => one.subject === subject && one.cause === cause),
       );
     };
+    // Such a warning has not been resolved. It is dropped in silence once the error has been told.
+    for (const [key, [first]] of this.#reported) {
+      if (present.has(key) || first === undefined || !hasWorsened(first, this.reported)) continue;
+      this.#reported.delete(key);
+      this.#toldAt.delete(key);
+    }
+    const lasts = (one: LiveProblem): boolean =>
+      isOutOfSight(one) || continues(one, problems) || hasWorsened(one, problems);
     for (const key of this.#seenDespite.keys()) if (!this.#reported.has(key)) this.#seenDespite.delete(key);
     for (const [key, [first]] of present) this.#seenDespite.set(key, gapsOver(first));
     const differing = [
       ...[...present.keys()].filter(isNew),
       ...[...this.#reported].flatMap(([key, reported]) =>
-        present.has(key) || reported.some((one) => isOutOfSight(one) || continues(one, problems))
-          ? []
-          : [key],
+        present.has(key) || reported.some(lasts) ? [] : [key],
       ),
     ];
     this.#differs = new Map(differing.map((key) => [key, this.#differs.get(key) ?? now]));

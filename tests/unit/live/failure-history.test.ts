@@ -169,3 +169,19 @@ it('offers a valid mute for a worker, and no start while it runs', () => {
     { kind: 'mute', entries },
   ]);
 });
+
+it('does not call a proxy’s crash resolved when it becomes a loop', () => {
+  const proxy = (state: 'restarted' | 'looping', endedAt: number): Evidence =>
+    onHost({ crashedWorkers: [{ ...MAIL, id: 'p', name: 'proxy', publishes: true, state, endedAt }] });
+  const alerts = new Alerts();
+  const lines = [FINE, proxy('restarted', MINUTE), proxy('looping', 2 * MINUTE), FINE].flatMap(
+    (seen, index) =>
+      [0, 6000, 12_000].flatMap((ms) => {
+        const { began = [], ended = [] } =
+          alerts.next(liveStateOf(seen), index * MINUTE + ms, () => []) ?? {};
+        return [...began.map(({ code }) => `began ${code}`), ...ended.map(({ code }) => `ended ${code}`)];
+      }),
+  );
+  expect(lines).toEqual(['began worker-failed', 'began container-down', 'ended container-down']);
+  expect(alerts.reported).toEqual([]);
+});
