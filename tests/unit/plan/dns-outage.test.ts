@@ -110,4 +110,6 @@ it('blocks for a lost address with the command that restores it', () => {
   const plan = planApply(topology, { ...facts, docker01: { ...host, dns } });
   expect(said(plan, 'dns-address-lost')).toContain('`ip addr add 172.17.0.1/16 dev docker0`');
   expect(codes(plan)).not.toContain('dns-no-bridge');
+  const withApi = planApply({ ...topology, api: 'containers' }, { ...facts, docker01: { ...host, dns } });
+  expect(said(withApi, 'api-no-bridge')).toContain('`ip addr add 172.17.0.1/16 dev docker0`');
 });

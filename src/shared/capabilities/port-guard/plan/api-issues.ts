@@ -2,6 +2,7 @@
 import { API_PORT } from '../../../consul/index.js';
 import type { Bridge } from '../../../desired/discovered.js';
 import type { PlanIssue } from '../../../plan/types.js';
+import { outageHint } from '../../../probes/dns-outage.js';
 import { msg, offering } from '../../../text/index.js';
 import { isLoopback, isUnspecified, sameAddress } from '../../../values/index.js';
 import { firstWith, has } from '../../../versions/index.js';
@@ -88,6 +89,13 @@ function notListening({ node, facts }: OnHost, { address }: Bridge): Finding | u
   };
 }
 
+function noBridgeHint({ facts }: PlannedHost): NonNullable<Finding['hint']> {
+  const bridge = facts.dns?.surroundings?.bareBridge;
+  return bridge === undefined
+    ? offering(msg`Remove \`"bridge": "none"\` from daemon.json, or use api: loopback.`, 'api-loopback')
+    : outageHint({ cause: 'address-lost', bridge });
+}
+
 function findings(input: PlannedHost, stays: boolean): readonly (Finding | undefined)[] {
   const { node, facts, adopted } = input;
   if (adopted)
@@ -113,10 +121,7 @@ function findings(input: PlannedHost, stays: boolean): readonly (Finding | undef
         severity: 'blocker',
         code: 'api-no-bridge',
         message: msg`Docker has no default bridge with an IPv4 address for containers to reach Consul on`,
-        hint: offering(
-          msg`Remove \`"bridge": "none"\` from daemon.json, or use api: loopback.`,
-          'api-loopback',
-        ),
+        hint: noBridgeHint(input),
       },
     ];
   return [
