@@ -129,11 +129,13 @@ async function keep(ui, shoot, topology) {
   await ui.part('save-snapshot').waitFor();
   await shoot('back-up');
   await ui.part('save-snapshot').click();
-  await ui.part('snapshot').waitFor();
+  // The scheduled snapshots are listed before this one is saved.
+  await ui.page.getByRole('alert').waitFor();
   await ui.page.getByRole('alert').waitFor({ state: 'detached' });
   await shoot('snapshots');
   await ui.menu('view-overview');
   await ui.part('overview-services').getByText('web', { exact: true }).waitFor();
+  await ui.part('overview-node5').getByText(/CPU|核/).waitFor();
   await shoot('overview');
   await ui.menu('find');
   await ui.part('palette-input').fill('backup');
