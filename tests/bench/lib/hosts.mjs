@@ -11,6 +11,9 @@ import { root, Stop } from '../../../scripts/lib/run.mjs';
 const POLL_MS = 20;
 const GIVE_UP_MS = 180_000;
 
+/** A command can report its progress on one stream, and the cause of its failure on the other. */
+const endsOf = (...streams) => streams.map((text) => text.trim().slice(-800)).join('\n');
+
 /** Returns a program's output. For another exit code than the expected one, throws a Stop that includes it. */
 export function output(program, argv, { input, env, onLine, exitCode = 0 } = {}) {
   return new Promise((resolve, reject) => {
@@ -27,7 +30,7 @@ export function output(program, argv, { input, env, onLine, exitCode = 0 } = {})
     child.on('error', (error) => reject(new Stop(`Cannot run ${program}: ${error.message}`)));
     child.on('close', (code) => {
       if (code === exitCode) resolve(out);
-      else reject(new Stop(`${program} failed (exit code ${code}): ${(err || out).trim().slice(-800)}`));
+      else reject(new Stop(`${program} failed (exit code ${code}): ${endsOf(err, out)}`));
     });
     child.stdin.on('error', () => undefined);
     child.stdin.end(input ?? '');
