@@ -63,6 +63,7 @@ export const ENVIRONMENT = [
   ['RAFTYARD_DEBUG', '`1` prints stack traces, and the debug log of the app'],
   ['LC_ALL LC_MESSAGES LANG', 'Output language; the first one that is set applies'],
   ['NO_COLOR TERM', 'A non-empty `NO_COLOR` or `TERM=dumb` disables colors'],
+  ['NODE_EXTRA_CA_CERTS', 'A file of further CAs for the addresses in `expect`'],
   ['SSH_AUTH_SOCK', 'Socket of the SSH agent'],
   ['USERNAME', 'Selects the Pageant pipe on Windows'],
   ['AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY', 'Credentials for `--bucket`'],

@@ -23,7 +23,7 @@ it.each([
     namesWritten(plan).map(({ action }) => action.kind === 'file' && JSON.parse(action.content)),
   ).toEqual(topology.datacenters.flatMap(({ nodes }) => nodes.map(({ name }) => ({ node_name: name }))));
   const kinds = plan.steps.filter(changesHost).map(({ action }) => action.kind);
-  expect(kinds.filter((kind) => kind !== 'file' && kind !== 'api-guard')).toEqual([]);
+  expect(kinds.filter((kind) => !['file', 'api-guard', 'resolver-watchdog'].includes(kind))).toEqual([]);
 });
 
 it.each([1, 3])('gets the new name of one of %i servers only once its old container is gone', (count) => {

@@ -22,7 +22,7 @@ const OPEN = 'open 0\nopen 1\ntested 7';
 /** Returns a function that reads a new connection, and tells whether it tried a port. */
 function connect(output = OPEN) {
   const docker = {
-    listNetworks: async () => ['a', 'b'].map((Id) => ({ Id, Internal: false })),
+    listNetworks: async () => ['a', 'b'].map((Id) => ({ Id, Driver: 'bridge', Internal: false })),
     getContainer: () => ({ inspect: async () => ({ HostConfig: {}, State: { Pid: 7 } }) }),
   };
   const connection = {

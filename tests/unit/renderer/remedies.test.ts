@@ -44,9 +44,11 @@ it('keeps gaps apart from problems, and offers Unlock only for the vault', () =>
   expect(found.unchecked.map(ownRemedies)).toEqual([[], [], [{ kind: 'unlock' }]]);
 });
 
-it('leaves only old files, clocks, disks, and the choice of DNS settings, stored responses or a set of servers to the user', () => {
+it('leaves only old files, a site’s certificate or reachability, clocks, disks, and the choice of DNS settings, stored responses or a set of servers to the user', () => {
   expect(CODES.filter((code) => 'manual' in REMEDIES[code])).toEqual([
     'split-servers',
+    'site-certificate-ends',
+    'expected-unknown',
     'check-output-cut',
     'dns-musl',
     'dns-short-names',

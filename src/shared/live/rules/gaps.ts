@@ -73,8 +73,15 @@ const OF_ALL_AGENTS: LiveProblemCode = 'dns-token-rejected';
 
 const isFault = (code: LiveProblemCode): boolean => SEVERITY[code] === 'error' && code !== OF_ALL_AGENTS;
 
-const couldShowFault = ({ codes, showsFaults, gap, place }: Skipped, cluster: Cluster): boolean =>
-  FAILURES.includes(gap.cause) && (showsFaults ?? codes.some(isFault)) && !isOfAbsentNode(place, cluster);
+/** Consul has no such report with Raft protocol 2, which reads like a denial. A real one also keeps the rules on Raft from their reading. */
+const OF_AUTOPILOT: readonly LiveProblemCode[] = ['autopilot-unhealthy', 'not-joined'];
+
+function couldShowFault({ codes, showsFaults, gap, place }: Skipped, cluster: Cluster): boolean {
+  const hidden = codes.filter((code) => gap.cause !== 'denied' || !OF_AUTOPILOT.includes(code));
+  return (
+    FAILURES.includes(gap.cause) && (showsFaults ?? hidden.some(isFault)) && !isOfAbsentNode(place, cluster)
+  );
+}
 
 /** Returns whether a note on what was not checked leaves health unknown. */
 export const mayHideFault = ({ message }: LiveProblem): boolean =>

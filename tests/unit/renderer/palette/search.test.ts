@@ -59,7 +59,7 @@ it.each([
 it('finds every setting by its key in the document', () => {
   // These have no field: the page of applications, a diagnosis and the YAML view edit them.
   const keys = Object.keys(SETTINGS).filter(
-    (key) => !['applications', 'mute'].includes(key) && !isRetired(key),
+    (key) => !['applications', 'expect', 'mute'].includes(key) && !isRetired(key),
   );
   expect(keys.filter((key) => !search(index, key).some(({ detail }) => detail === key))).toEqual([]);
 });
