@@ -162,7 +162,7 @@ it('watches over one connection, and disconnects on battery or during sleep', as
   await card.getByRole('switch').click();
   await expect
     .poll(() => card.textContent(), LONG)
-    .toMatch(/production Consul is healthy.*Leader\w+\d.*Consul can lose1 server/);
+    .toMatch(/production Consul is healthy.*Leaderdocker0\d.*Consul can lose1 server/);
   await expect.poll(logins, LONG).toBe(1);
   for (const [pause, resume] of [
     ['on-battery', 'on-ac'],

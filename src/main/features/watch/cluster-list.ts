@@ -171,7 +171,11 @@ export class ClusterList {
       this.#keep().catch(() => undefined);
     };
     const onSummary = (summary: ClusterSummary): void => {
-      entry.summary = { ...summary, findings: summary.findings.map((one) => withHosts(one, hosts)) };
+      entry.summary = {
+        ...summary,
+        leaders: summary.leaders.map((node) => hosts.get(node) ?? node),
+        findings: summary.findings.map((one) => withHosts(one, hosts)),
+      };
       entry.errorReported = false;
       this.#notify();
     };
