@@ -219,9 +219,9 @@ describe('the right sudo password', () => {
 
   it('is named by status if its variable is not set', async () => {
     delete process.env[VARIABLE];
-    const { problems } = await statusOf(wrongOn(topology, 'docker01'));
-    expect(problems.join('\n')).toContain(`the environment variable ${VARIABLE} is not set`);
-    expect(problems.join('\n')).not.toContain('no permission');
+    const reported = JSON.stringify(await statusOf(wrongOn(topology, 'docker01')));
+    expect(reported).toContain(`the environment variable ${VARIABLE} is not set`);
+    expect(reported).not.toContain('no permission');
   });
 
   it('is in no file, no container and no log of the hosts', async () => {
