@@ -412,7 +412,7 @@ describe('the command line', () => {
 
   it('lists each container with its state and its image', async () => {
     const { code, text } = await computer.unlocked('containers', computer.file, '--node', 'node2');
-    expect(text).toMatch(new RegExp(`shop\\S+ +Healthy +${CONSUL} +web → `));
+    expect(text).toMatch(new RegExp(`shop\\S+ +Passing +${CONSUL} +web → `));
     expect(text).toMatch(new RegExp(`shop\\S+ +Stopped \\(code 143\\) +${CONSUL} `));
     expect(code).toBe(0);
   });
