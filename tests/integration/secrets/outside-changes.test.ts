@@ -47,9 +47,9 @@ describe('changes from outside', { timeout: 400_000 }, () => {
     return `${stdout} ${stderr}`.replace(/\s+/g, ' ');
   }
   /** Applies, and kills the run when it prints this. */
-  async function killedAt(output: RegExp): Promise<void> {
+  async function killedAt(output: RegExp, ...options: string[]): Promise<void> {
     const words = ['bin/raftyard.js', '--lang', 'en', ...argumentsOf('apply FILE --yes --verbose', vault)];
-    const child = spawn(process.execPath, words);
+    const child = spawn(process.execPath, [...words, ...options]);
     let printed = '';
     for (const stream of [child.stdout, child.stderr])
       stream.on('data', (data) => {
@@ -203,7 +203,7 @@ describe('changes from outside', { timeout: 400_000 }, () => {
     );
     await until('the container is registered', 60_000, async () => (await instances('web')).length === 1);
     save(SECOND);
-    await killedAt(/done .*Write the ACL tokens/);
+    await killedAt(/done .*Write the ACL tokens/, '--lose-service', 'web');
     expect(await Promise.all(old.map(isValid))).toEqual([true, true]);
     await on(FIRST, 'docker rm -f web');
     await until('it is deregistered', 60_000, async () => (await get('', 'catalog/service/web')) === '[]');
