@@ -123,7 +123,7 @@ it('rereads the mutes while it watches, and does not call a muted name resolved'
   onTestFinished(watch.stop);
   await expect.poll(watch.output, SOON).toContain('problem: service db is down');
   mute('{ service: db }');
-  await expect.poll(watch.output, SOON).toContain('the earlier mutes stay in effect');
+  await expect.poll(watch.output, SOON).toContain('the earlier mutes and expectations stay in effect');
   mute('{ service: db, state: down }');
   await expect.poll(watch.output, SOON).toContain('no longer reported: service db is down');
   expect(watch.output()).not.toContain('resolved');
