@@ -121,7 +121,7 @@ it('lists each container with its service, or the reason it has none', async ({
     /^web[\d.]+:8080 · docker01/,
   );
   await page.getByTestId('add-service').click();
-  await page.getByRole('textbox', { name: 'Name' }).fill('pay');
+  await page.getByRole('textbox', { name: 'Name', exact: true }).fill('pay');
   await page.getByTestId('labels-run').getByText('SERVICE_NAME=pay').waitFor();
   await page.getByTestId('without-labels').click();
   await page.locator('input[inputmode="numeric"]:focus').waitFor();

@@ -143,7 +143,7 @@ it('shows charts of servers and members', async ({ page, main }) => {
   await main.show('Metrics');
   await expect
     .poll(() => page.getByTestId('chart-memoryMiB').textContent(), LONG)
-    .toMatch(/(node\d[\d.]+){3}/);
+    .toMatch(/(docker0\d[\d.]+){3}/);
   await expect.poll(() => page.getByTestId('chart-members').textContent(), LONG).toContain('alive3failed0');
 });
 
