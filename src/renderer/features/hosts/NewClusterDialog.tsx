@@ -29,14 +29,14 @@ const LAYOUTS = [
   {
     layout: 'one',
     picture: <TemplatePicture servers={1} />,
-    title: msg`One Consul server`,
-    text: msg`One host stores it, without redundancy.`,
+    title: msg`One host`,
+    text: msg`No redundancy.`,
   },
   {
     layout: 'empty',
     picture: <EmptyPicture />,
     title: msg`Empty canvas`,
-    text: msg`Draw it yourself.`,
+    text: msg`Draw freely.`,
   },
 ] as const;
 

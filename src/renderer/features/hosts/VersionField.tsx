@@ -28,7 +28,7 @@ export function VersionField({ value, onChange }: VersionFieldProps) {
   const unsupported = image !== undefined && isOutOfSupport(versionNamed(image)) === true;
   const isUntestedDefault = advice?.recommended === true && !advice.tested;
   const text = isUntestedDefault
-    ? msg`Keep this version if unsure: only it gets security fixes. It is untested with Raftyard.`
+    ? msg`Only this version gets security fixes. It is untested with Raftyard.`
     : advice?.text;
   const Icon = unsupported ? TriangleAlert : advice?.tested === true ? CircleCheck : Info;
   return (

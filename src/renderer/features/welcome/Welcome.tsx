@@ -72,7 +72,7 @@ export function Welcome() {
             <Start
               picture={<AddressPicture />}
               title={msg`Connect to a cluster`}
-              text={msg`Watch it and back it up.`}
+              text={msg`Watch and back it up.`}
               testId="welcome-connect"
               onClick={connectByAddress}
             />
