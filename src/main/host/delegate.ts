@@ -15,6 +15,7 @@ export const delegateTo = (connection: HostConnection): HostConnection => ({
   forward: (address, port, options) => connection.forward(address, port, options),
   token: async (why) => (await connection.token?.(why)) ?? null,
   allowsUnverified: async (doubt) => (await connection.allowsUnverified?.(doubt)) === true,
+  usesSudo: () => connection.usesSudo?.() === true,
   prepare: (target, count, until) => connection.prepare?.(target, count, until),
   http: (request) => connection.http(request),
   httpStream: (request, body) => connection.httpStream(request, body),

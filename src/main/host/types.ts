@@ -154,6 +154,8 @@ export interface HostConnection {
   loginToken?(): Promise<string | null>;
   /** Returns whether tokens may be sent despite a doubt. The user is asked once. Absent: no. */
   allowsUnverified?(doubt: Doubt): Promise<boolean>;
+  /** Returns whether sudo has already run a command here without a password, as it does for Docker if the user is outside its group. */
+  usesSudo?(): boolean;
   /** Resolves when the connection is lost or closed. */
   readonly closed: Promise<void>;
 }

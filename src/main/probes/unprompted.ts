@@ -9,19 +9,25 @@ const TIMEOUT_MS = 10_000;
 /** Connections on which sudo was refused. Each further attempt would add a line to the host's security log. */
 const withoutSudo = new WeakSet<HostConnection>();
 
-/** Runs a script, and again with sudo if it prints `file=unreadable` and that takes no password: monitoring must not prompt. */
+/**
+ * Runs a script, and again with sudo if it prints `file=unreadable` and that takes no password: monitoring must not prompt. A connection
+ * that uses sudo anyway skips the first run.
+ */
 export async function runUnprompted(
   connection: HostConnection,
   script: string,
   args: readonly string[],
 ): Promise<string> {
   const options = { timeoutMs: TIMEOUT_MS };
+  const withSudo = () =>
+    connection.exec(['sudo', '-n', 'sh', '-s', '--', ...args], { ...options, stdin: script });
+  if (connection.usesSudo?.() === true && !withoutSudo.has(connection)) {
+    const { code, stdout } = await withSudo();
+    if (code === 0) return stdout;
+  }
   const { stdout } = await connection.script(script, args, options);
   if (!stdout.includes('file=unreadable') || withoutSudo.has(connection)) return stdout;
-  const asRoot = await connection.exec(['sudo', '-n', 'sh', '-s', '--', ...args], {
-    ...options,
-    stdin: script,
-  });
+  const asRoot = await withSudo();
   if (asRoot.code === 0) return asRoot.stdout;
   withoutSudo.add(connection);
   return stdout;

@@ -30,7 +30,7 @@ import { expiryOf } from '../../consul/certificates.js';
 import type { HostConnection } from '../../host/types.js';
 import { bundleExpiry, certificatesIn } from '../../probes/certificates/pem.js';
 import { readRenewed } from '../../probes/certificates/renewed.js';
-import { type FileReader, throughDocker, throughMounts } from '../../probes/container/mounted-files.js';
+import { type FileReader, unpromptedReader } from '../../probes/container/mounted-files.js';
 import { hostPathIn } from '../../probes/container/mounts.js';
 import { emptyMetadataIn, emptyMetadataOnHost } from '../../probes/data-directory/empty-metadata.js';
 import { ignoresKeyringFiles, readKeyring } from '../../probes/data-directory/keyring.js';
@@ -340,11 +340,8 @@ export async function surveyHosts(
 ): Promise<Pick<Survey, 'hosts' | 'rejectedTokens' | 'revivedTokens' | 'serverSets'>> {
   const { observer, containers } = round;
   const { topology, routes } = observer.access;
-  // A status does not ask for sudo to read them.
   const files = oncePer((connection: HostConnection) =>
-    connection.user === 'root'
-      ? throughMounts(connection, () => containers(connection))
-      : throughDocker(connection),
+    unpromptedReader(connection, () => containers(connection)),
   );
   const sources = new Map(
     topology.datacenters.flatMap(({ name }) => observer.sources(name)).map((source) => [source.node, source]),

@@ -71,6 +71,7 @@ const isSudoDenied = (error: unknown): boolean =>
 export class SshConnection implements HostConnection {
   #docker: { readonly client: SshClient; readonly docker: Promise<Docker> } | undefined;
   #elevation: { readonly client: SshClient; readonly elevation: Promise<Elevation> } | undefined;
+  #usesSudo = false;
   readonly #transports = new Map<string, HttpTransport>();
   readonly #proven = new VerifiedListeners(this);
   readonly #tokens = new TokenRoutes(this);
@@ -157,6 +158,7 @@ export class SshConnection implements HostConnection {
     try {
       const { result, line } = await this.#runFinding(client, argv, options, resolve);
       resolve(line);
+      this.#usesSudo = line === 'sudo';
       if (line === 'root' || line === 'sudo') return { ...result, as: line };
       return null;
     } catch (error) {
@@ -337,6 +339,10 @@ export class SshConnection implements HostConnection {
 
   token(why?: Text): Promise<string | null> {
     return this.secrets.token(this.host, why);
+  }
+
+  usesSudo(): boolean {
+    return this.#usesSudo;
   }
 
   allowsUnverified(doubt: Doubt): Promise<boolean> {

@@ -55,3 +55,13 @@ export function throughMounts(
     return file.length > 0 && file.length < LIMIT ? file : await throughDocker(connection)(container, path);
   };
 }
+
+/** Returns the fastest reader that does not ask for sudo. Reaching Docker shows whether the connection uses that anyway. */
+export function unpromptedReader(...[connection, containers]: Parameters<typeof throughMounts>): FileReader {
+  const mounted = throughMounts(connection, containers);
+  return async (container, path) => {
+    await connection.docker();
+    const hasRoot = connection.user === 'root' || connection.usesSudo?.() === true;
+    return await (hasRoot ? mounted : throughDocker(connection))(container, path);
+  };
+}
