@@ -378,17 +378,16 @@ it('notifies of a worker that crashes during the watch, and records the event', 
   await watch(true);
   await expect.poll(listed, { timeout: 60_000 }).toContain('"isPartlyUnread":false');
   await kill('mailer');
+  // Without Docker's event, the watch would read the host again only after a minute.
+  await expect
+    .poll(() => desktop.read(), { timeout: 40_000, interval: 250 })
+    .toContainEqual(expect.stringContaining('container mailer on docker01 crashed with exit code 137'));
   await main.show('Topology');
   await page.getByRole('tab', { name: 'Events' }).click();
   await page.getByTestId('events').getByText('mailer failed on docker01').waitFor({ timeout: 60_000 });
-  // The watch in the background reads the hosts once a minute, or when the catalog changes.
-  await onHost(`${SERVE} --name other -p 8085:80 -l SERVICE_NAME=other ${CONSUL} 600`);
-  await expect
-    .poll(() => desktop.read(), { timeout: 120_000, interval: 1000 })
-    .toContainEqual(expect.stringContaining('container mailer on docker01 crashed with exit code 137'));
   expect((await desktop.read('summary')).join()).toContain(': 1 container failed · Consul is healthy');
   await watch(false);
-  await onHost('docker rm -f mailer other');
+  await onHost('docker rm -f mailer');
   await page
     .getByTestId('events')
     .getByText('mailer on docker01 no longer fails')

@@ -10,19 +10,31 @@ import type { HostConnection } from '../../host/types.js';
 import { jsonAs } from '../../lib/json.js';
 import { Poller } from './poller.js';
 
-const FILTERS = { type: ['container' as const], event: ['die', 'health_status'] };
+const FILTERS = { type: ['container' as const], event: ['kill', 'die', 'health_status'] };
 const REOPEN_MS = 30_000;
 /** An event has all labels of its container. */
 const MAX_LINE = 1024 * 1024;
-/** Jobs that fail all the time must not keep the watch busy. */
+/** The limit for each program. A job that fails all the time must neither keep the watch busy nor delay the news of another. */
 const MOST = { rings: 4, withinMs: 60_000 };
+/** SIGKILL and SIGTERM, which Docker sends only on request. */
+const STOP_SIGNALS = ['9', '15'];
+const MAX_STOPPING = 200;
 
 const dockerEvent = z.object({
   Action: z.string(),
   Actor: z.object({ ID: z.string(), Attributes: z.record(z.string(), z.string()).optional() }),
 });
 
-function mayBeFailure({ Action, Actor: { Attributes } }: z.output<typeof dockerEvent>): boolean {
+type DockerEvent = z.output<typeof dockerEvent>;
+
+const isStopRequest = ({ Action, Actor: { Attributes } }: DockerEvent): boolean =>
+  Action === 'kill' && STOP_SIGNALS.includes(Attributes?.signal ?? '');
+
+/** The runs of a job have different IDs, and often different names. */
+const programOf = ({ Actor: { Attributes } }: DockerEvent): string =>
+  `${Attributes?.image} ${Attributes?.['com.docker.compose.service']}`;
+
+function mayBeFailure({ Action, Actor: { Attributes } }: DockerEvent): boolean {
   const hasFailed = Action === 'die' ? Attributes?.exitCode !== '0' : Action === 'health_status: unhealthy';
   return hasFailed && mayBeWorker(Attributes);
 }
@@ -37,7 +49,9 @@ async function eventsOn(connection: HostConnection, signal: AbortSignal): Promis
 
 export class FailureAlarm {
   #hasRung = false;
-  #rangAt: readonly number[] = [];
+  #rings: readonly { readonly program: string; readonly at: number }[] = [];
+  /** The IDs of the containers that somebody has asked to stop. */
+  #stopping: readonly string[] = [];
   /** The IDs of the containers whose next exit would be no news. */
   #expected: ReadonlySet<string> = new Set();
 
@@ -76,12 +90,16 @@ export class FailureAlarm {
 
   #hear(line: string): void {
     const event = jsonAs(dockerEvent, line);
-    if (this.#hasRung || event === undefined || !mayBeFailure(event) || this.#expected.has(event.Actor.ID))
-      return;
-    const now = performance.now();
-    const recent = this.#rangAt.filter((at) => now - at < MOST.withinMs);
-    if (recent.length >= MOST.rings) return;
-    this.#rangAt = [...recent, now];
+    if (event === undefined) return;
+    const { ID } = event.Actor;
+    const isExpected = this.#expected.has(ID) || this.#stopping.includes(ID);
+    if (isStopRequest(event)) this.#stopping = [ID, ...this.#stopping].slice(0, MAX_STOPPING);
+    if (event.Action === 'die') this.#stopping = this.#stopping.filter((id) => id !== ID);
+    if (this.#hasRung || isExpected || !mayBeFailure(event)) return;
+    const [program, now] = [programOf(event), performance.now()];
+    const recent = this.#rings.filter(({ at }) => now - at < MOST.withinMs);
+    if (recent.filter((ring) => ring.program === program).length >= MOST.rings) return;
+    this.#rings = [...recent, { program, at: now }];
     this.#hasRung = true;
     this.onRing();
   }

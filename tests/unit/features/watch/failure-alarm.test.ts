@@ -54,7 +54,7 @@ it.each<[FailureState, boolean]>([
   expect(await send('die', CRASH)).toBe(rings);
 });
 
-it('rings at most four times a minute', async () => {
+it('rings at most four times a minute for one program, and still for another', async () => {
   const { schedule, send } = await listening();
   const rings: boolean[] = [];
   while (rings.length < 5) {
@@ -62,6 +62,20 @@ it('rings at most four times a minute', async () => {
     schedule.alarm.reset();
   }
   expect(rings).toEqual([true, true, true, true, false]);
+  expect(await send('die', { ...CRASH, 'com.docker.compose.service': 'mail' })).toBe(true);
+  schedule.alarm.reset();
+  expect(await send('die', { ...CRASH, image: 'shop' })).toBe(true);
+});
+
+it.each([
+  ['15', false],
+  ['9', false],
+  ['1', true],
+])('rings for an exit after Docker has sent signal %s: %s', async (signal, rings) => {
+  const { send } = await listening();
+  expect(await send('kill', { signal })).toBe(false);
+  expect(await send('die', { exitCode: '137' })).toBe(rings);
+  expect(await send('die', CRASH)).toBe(true);
 });
 
 it('ends the pause after a crash, and then checks twice', async () => {
