@@ -22,7 +22,7 @@ more.describe('ansible', () => {
 
   const play = (...argv: string[]): ReturnType<typeof playbook> => playbook(directory, argv);
   const nothing = nothingChanged(3);
-  /** Where Consul could ignore its WAL, the playbook replaces the start script of apply with one that checks for that. */
+  /** The playbook replaces the start script of apply with one that writes the node's name, and checks for an ignored WAL. */
   const afterApply = (topology: Topology, started?: string) =>
     Object.fromEntries(
       desiredNodes(topology).map((node) => [
