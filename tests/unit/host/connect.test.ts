@@ -6,6 +6,7 @@ import ssh2, { type Algorithms, type KexAlgorithm } from 'ssh2';
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest';
 import { createConnector } from '../../../src/main/host/index.js';
 import type { ConnectorOptions, ConnectorPrompts, HostConnector } from '../../../src/main/host/types.js';
+import { pause } from '../../../src/main/lib/wait.js';
 import { newKeyPair } from '../../../src/main/range/state.js';
 import { trustKey } from '../../../src/main/store/known-hosts.js';
 import type { Host, SshSettings } from '../../../src/shared/topology/types.js';
@@ -251,6 +252,28 @@ describe('host keys', () => {
     });
     expect(asked).toEqual([]);
   });
+
+  it.each([true, false])(
+    'the answer %s to its question is harmless after the connection has ended',
+    async (answer) => {
+      const ending = new AbortController();
+      const answered = pause(200).then(() => answer);
+      const prompts = person(() => {
+        ending.abort();
+        return answered;
+      });
+      const made = connector({ prompts });
+      const connecting = made.connect(host(await sshServer()), ending.signal);
+      await expect(connecting).rejects.toMatchObject({ code: 'cancelled' });
+      await made.close();
+      const unhandled = vi.fn();
+      process.once('unhandledRejection', unhandled);
+      await answered;
+      await pause(200);
+      process.off('unhandledRejection', unhandled);
+      expect(unhandled).not.toHaveBeenCalled();
+    },
+  );
 
   it('a host with several keys presents whichever one is known', async () => {
     const port = await sshServer();

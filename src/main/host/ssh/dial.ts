@@ -48,6 +48,7 @@ export async function dial(route: Route, options: DialOptions): Promise<Client> 
   const tried: Text[] = [];
   let refusal: RaftyardError | null = null;
   let hasKey = false;
+  let settled = false;
   let verifiedKey: Buffer | undefined;
   let giveUp = (_error: RaftyardError): void => undefined;
   const clock = new LoginClock({
@@ -97,6 +98,10 @@ export async function dial(route: Route, options: DialOptions): Promise<Client> 
       // Each renewal of the session's keys asks again. ssh2 corrupts a busy connection unless it gets the answer at once.
       if (verifiedKey !== undefined) return verdict(key.equals(verifiedKey));
       clock.stop();
+      // ssh2 throws if the answer comes after the connection has ended.
+      const answer = (accepted: boolean): void => {
+        if (!settled) verdict(accepted);
+      };
       const presented = presentedKey(key);
       const remember = (): Promise<void> =>
         trustKey(
@@ -114,7 +119,7 @@ export async function dial(route: Route, options: DialOptions): Promise<Client> 
             verifiedKey = Buffer.from(key);
           }
           refusal = problem;
-          verdict(problem === null);
+          answer(problem === null);
         },
         (error: unknown) => {
           refusal = new RaftyardError(
@@ -122,7 +127,7 @@ export async function dial(route: Route, options: DialOptions): Promise<Client> 
             msg`the host key could not be checked: ${toEnvelope(error).message}`,
             { host: host.name },
           );
-          verdict(false);
+          answer(false);
         },
       );
     },
@@ -150,7 +155,6 @@ export async function dial(route: Route, options: DialOptions): Promise<Client> 
     },
   };
   return await new Promise<Client>((resolve, reject) => {
-    let settled = false;
     const fail = (error: Error & { level?: string }): void => {
       // The agent is gone or cannot sign: ssh2 continues with the next method automatically.
       if (settled) return;
