@@ -170,8 +170,14 @@ export class Alerts {
     const problems = all.filter(({ severity }) => severity !== 'note');
     const present = groupBy(problems, keyOf);
     const isNew = (key: string): boolean => {
-      const newsAt = this.#newsAt(present.get(key)?.[0]) ?? Number.NEGATIVE_INFINITY;
-      return !this.#reported.has(key) || newsAt > (this.#toldAt.get(key) ?? Number.NEGATIVE_INFINITY);
+      const [current, told] = [present.get(key)?.[0], this.#reported.get(key)?.[0]];
+      const newsAt = this.#newsAt(current) ?? Number.NEGATIVE_INFINITY;
+      const hasOtherCause = current?.cause !== told?.cause;
+      return (
+        !this.#reported.has(key) ||
+        hasOtherCause ||
+        newsAt > (this.#toldAt.get(key) ?? Number.NEGATIVE_INFINITY)
+      );
     };
     const isOutOfSight = (problem: LiveProblem): boolean => {
       const despite = this.#seenDespite.get(keyOf(problem));

@@ -1,5 +1,6 @@
 /** Types of the live view: the cluster's state as reported by Consul, and the changes between two states. */
 
+import type { DnsOutage } from '../probes/dns-outage.js';
 import type { Message, Text } from '../text/message.js';
 import type { Quorum } from '../values/index.js';
 import type { Mute } from '../values/mutes.js';
@@ -311,6 +312,8 @@ export interface LiveProblem {
   readonly diagnosed?: true;
   /** For `docker-unavailable`: Docker is stopped, rather than running and failing. */
   readonly dockerStopped?: true;
+  /** For `container-dns-broken`: what keeps the containers from the resolver. */
+  readonly cause?: DnsOutage['cause'];
   /** For `split-servers`: the sets of servers that claim the datacenter. */
   readonly sets?: readonly ServerSet[];
   /** For `service-public`: the entries that the document's `privatePorts` lacks. */

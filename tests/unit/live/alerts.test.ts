@@ -38,6 +38,24 @@ describe('alerts', () => {
     ).toEqual(['true', 'false +node-failed +quorum-at-risk', 'true -node-failed -quorum-at-risk']);
   });
 
+  it('report a problem again when its cause changes, without calling it resolved', () => {
+    const alerts = new Alerts();
+    const broken = problem('container-dns-broken', { datacenter: 'dc1', host: 'a' }, msg`no names`);
+    const causes = ['address-lost', 'address-lost', 'firewall', 'firewall', 'firewall'] as const;
+    const told = causes.flatMap(
+      (cause, index) =>
+        alerts.next(
+          { ...liveStateOf(healthy()), problems: [{ ...broken, cause }] },
+          index * 5000,
+          () => [],
+        ) ?? [],
+    );
+    expect(told).toMatchObject([
+      { began: [{ cause: 'address-lost' }], ended: [] },
+      { began: [{ cause: 'firewall' }], ended: [] },
+    ]);
+  });
+
   it('ignore elections and maintenance', () => {
     expect(alertsFor([], ['no-leader'], ['no-leader'], ...lasting('node-maintenance'))).toEqual(['true']);
   });

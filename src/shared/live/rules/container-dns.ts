@@ -48,7 +48,10 @@ export const CONTAINER_DNS_RULES: readonly Rule[] = [
       { containerDns: { engineSearches, searching, cutOff, upstream, failingUpstream, outage } },
       { place, host },
     ) => [
-      outage && problem('container-dns-broken', place, outageMessage(host, outage), outageHint(outage)),
+      outage && {
+        ...problem('container-dns-broken', place, outageMessage(host, outage), outageHint(outage)),
+        cause: outage.cause,
+      },
       engineSearches
         ? problem(
             'dns-short-names',
