@@ -131,6 +131,11 @@ export function outlineOf(plan: Plan, lastMs?: number, hasHostLines = false): re
     names.length === 0 ? [] : [{ text, lasting }];
   const hostLine: typeof line = hasHostLines ? () => [] : line;
   const emptied = where(isOne('volume-remove'), 'host');
+  // A step has the name of the node that is to run on its host, which has no data yet after a rename.
+  const isReplaced = wiped.some((node) => started.includes(node) || restarted.includes(node));
+  const wiping = isReplaced
+    ? msg`Deletes Consul’s data on ${nameList(emptied)}: this cannot be undone.`
+    : msg`Deletes Consul’s data of ${agentsNamed(wiped)}: this cannot be undone.`;
   return [
     ...issues.flatMap(({ code, message }) =>
       code === 'data-lost' ? [{ text: msg`${message}.`, lasting: false }] : [],
@@ -154,7 +159,7 @@ export function outlineOf(plan: Plan, lastMs?: number, hasHostLines = false): re
     ...hostLine(inUse, msg`Restarts Docker, with all its containers, on ${nameList(inUse)}.`),
     ...hostLine(idle, msg`Restarts Docker on ${nameList(idle)}, where no container runs yet.`),
     ...hostLine(open, msg`Turns the firewall off on ${nameList(open)}.`),
-    ...hostLine(wiped, msg`Deletes Consul’s data of ${agentsNamed(wiped)}: this cannot be undone.`, true),
+    ...hostLine(wiped, wiping, true),
     ...(hasHostLines ? [] : old).map(({ host = '', node = '' }) =>
       emptied.includes(host)
         ? {

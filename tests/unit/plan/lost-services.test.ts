@@ -10,6 +10,7 @@ import {
 } from '../../../src/shared/plan/continuity/lost-services.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
+import { outlineOf } from '../../../src/shared/plan/outline.js';
 import { settingText } from '../../../src/shared/plan/request/edits.js';
 import { complete, partial, unavailable } from '../../../src/shared/reading.js';
 import { applicationWarnings, verifiedLine } from '../../../src/shared/run/applications.js';
@@ -45,6 +46,13 @@ describe('the nodes that depart', () => {
     expect(plan.steps).not.toEqual([]);
     const departing = [...(departuresOf(topology, facts, plan).get('dc1') ?? [])];
     expect(Object.fromEntries(departing.filter(([node]) => !node.endsWith('-moving')))).toEqual(expected);
+  });
+
+  it('lose their data under their host’s name in a rename', () => {
+    const plan = planApply(editing(FOUR, 'node4', { name: 'last' }), deployed(FOUR));
+    expect(outlineOf(plan).map(({ text }) => english(text))).toContain(
+      'Deletes Consul’s data on docker04: this cannot be undone.',
+    );
   });
 
   it('are none in a destroy', () => {
