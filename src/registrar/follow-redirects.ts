@@ -2,14 +2,14 @@
  * Follows the redirects of an HTTP check without leaving its container. The agent would follow them to any address, so a broken release
  * that redirects to its public name would pass for as long as another instance works.
  */
+
 import { asVisitor, isPath } from '../shared/capabilities/registrar/labels/checks.js';
 import { holdsCredentials } from '../shared/capabilities/registrar/labels/credentials.js';
 import { httpCheckName } from '../shared/values/check-remedy.js';
+import { REDIRECTS } from '../shared/values/redirects.js';
 import type { CheckResponse, HttpCheck } from './redeploy/check-request.js';
 
 const MAX_REDIRECTS = 5;
-/** The statuses that Go's client follows. */
-const REDIRECTS = [301, 302, 303, 307, 308];
 /** The longest name that DNS allows, with a port. */
 const MAX_HOST = 259;
 

@@ -53,3 +53,7 @@ export class TunnelAgent extends HttpsProxyAgent<string> {
     super.destroy();
   }
 }
+
+/** @param login `USER:PASSWORD` */
+export const proxyHeaders = (login: string | undefined): Record<string, string> =>
+  login === undefined ? {} : { 'proxy-authorization': `Basic ${Buffer.from(login).toString('base64')}` };

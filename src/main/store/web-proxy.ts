@@ -2,7 +2,7 @@
 import { request as httpRequest, type RequestOptions } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import { Readable } from 'node:stream';
-import { TunnelAgent } from './tunnel-agent.js';
+import { proxyHeaders, TunnelAgent } from './tunnel-agent.js';
 import { responseOf, type WebRequest } from './web-messages.js';
 
 /** As long as fetch waits for a silent server. */
@@ -19,8 +19,7 @@ export function throughProxy(
 ): Promise<Response> {
   const target = new URL(url);
   const isTunnel = target.protocol === 'https:';
-  const forProxy: Record<string, string> =
-    login === undefined ? {} : { 'proxy-authorization': `Basic ${Buffer.from(login).toString('base64')}` };
+  const forProxy = proxyHeaders(login);
   const refusal = (status: number): Error => new Error(`HTTP ${status}`);
   const options: RequestOptions = {
     method,

@@ -9,6 +9,7 @@ import { msg } from '../../../shared/text/index.js';
 import type { Connection, SecretKey } from '../../../shared/topology/connection.js';
 import { sshSettings } from '../../../shared/topology/read.js';
 import type { Host } from '../../../shared/topology/types.js';
+import { REDIRECTS } from '../../../shared/values/redirects.js';
 import type { TunnelAgent } from '../../store/tunnel-agent.js';
 import { answerLost, readBody, sendHttp } from '../ssh/agent.js';
 import type { HostConnection, HttpRequest, HttpResponse } from '../types.js';
@@ -17,7 +18,6 @@ import { proxyLoginNeeded, redirected, unreachable, wasClosed } from './errors.j
 
 /** By default, an agent accepts 200 connections from one address, which everyone behind a load balancer shares. */
 const SOCKETS = { agent: 1, queries: 10, streams: 16 };
-const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
 /** A load balancer's answers for an agent that is down; its next choice may be up. */
 const GATEWAY_ERRORS: ReadonlySet<number> = new Set([502, 503, 504]);
 const READ_ATTEMPTS = 3;
@@ -163,9 +163,9 @@ export class AddressConnection implements HostConnection {
         response.destroy();
         throw this.#proxyRefused();
       }
-      if (!REDIRECTS.has(status) && !(left > 0 && GATEWAY_ERRORS.has(status))) return response;
+      if (!REDIRECTS.includes(status) && !(left > 0 && GATEWAY_ERRORS.has(status))) return response;
       response.destroy();
-      if (REDIRECTS.has(status)) throw redirected(url, response.headers.location);
+      if (REDIRECTS.includes(status)) throw redirected(url, response.headers.location);
     }
   }
 }

@@ -5,7 +5,7 @@ import { Agent, request as httpsRequest } from 'node:https';
 import tls, { TLSSocket } from 'node:tls';
 import { parseProxy, proxyVariable } from '../../../shared/values/proxy.js';
 import { systemCas } from '../../host/address/tls.js';
-import { TunnelAgent } from '../../store/tunnel-agent.js';
+import { proxyHeaders, TunnelAgent } from '../../store/tunnel-agent.js';
 
 export interface Head {
   readonly status: number;
@@ -52,10 +52,7 @@ const HEADERS = { 'user-agent': 'Raftyard', accept: 'text/html, */*' };
 
 function open(url: URL, proxy: Proxy | null, signal: AbortSignal): ClientRequest {
   const options = { signal, headers: HEADERS };
-  const forProxy: Record<string, string> =
-    proxy?.login === undefined
-      ? {}
-      : { 'proxy-authorization': `Basic ${Buffer.from(proxy.login).toString('base64')}` };
+  const forProxy = proxyHeaders(proxy?.login);
   if (url.protocol === 'https:') {
     const verified = {
       secureContext: secureContext(),

@@ -1,10 +1,12 @@
 /** Requests an expected address as a visitor would, and names the cause if it is not up. */
+
 import { oneLine } from '../../../shared/clean.js';
 import type { SiteVisit } from '../../../shared/live/expected/evidence.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { isLinkLocal } from '../../../shared/values/address.js';
 import { shownAddress } from '../../../shared/values/expected.js';
 import { isNeverProxied } from '../../../shared/values/proxy.js';
+import { REDIRECTS } from '../../../shared/values/redirects.js';
 import { pause } from '../../lib/wait.js';
 import { type Head, ProxyError, requestHead } from './request.js';
 
@@ -13,7 +15,6 @@ const MAX_REDIRECTS = 5;
 const LIMITS = { attemptMs: 10_000, retryAfterMs: 1000 };
 const WEEK_MS = 7 * 86_400_000;
 
-const REDIRECTS = [301, 302, 303, 307, 308];
 /** These turn this computer away, and say nothing of what visitors get. */
 const BARRING = [401, 403, 429];
 /** A proxy's ways to say that the site did not respond to it. */
