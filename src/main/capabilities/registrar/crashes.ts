@@ -191,6 +191,9 @@ function cutOff(
 function restartOf(id: string, run: Run, status: RegistrarStatus | undefined): Failure | undefined {
   const crash = recentCrash(id, status);
   if (crash === undefined || !['running', 'restarting'].includes(run.State.Status)) return undefined;
+  // The registrar's file is read after the inspection, and may already have the end of this very run.
+  const isInspectionOlder = run.State.Status === 'running' && crash.at > Date.parse(run.State.StartedAt);
+  if (isInspectionOlder) return undefined;
   // Docker's time stays the same when the container starts, but a later exit replaces it.
   const endedAt = Math.min(Date.parse(run.State.FinishedAt) || crash.at, crash.at);
   return { state: 'restarted', cause: 'failed', exitCode: crash.code, endedAt, restarts: run.RestartCount };

@@ -178,3 +178,9 @@ it.each<[string, Case, number]>([
 ])('says whether a container that %s stays down after a reboot', (_, given, count) => {
   expect(remarksOf(worker({ ...RUNS, labels: OF_COMPOSE, ...given }))).toHaveLength(count);
 });
+
+it('does not call a container restarted that crashed after its inspection', () => {
+  const running = { ...RUNS, FinishedAt: '0001-01-01T00:00:00Z' };
+  expect(worker({ ...running, exit: { at: STARTED + 1 } }).recentCrash).toBeUndefined();
+  expect(worker(RESTARTED).recentCrash).toBeDefined();
+});
