@@ -206,17 +206,15 @@ export async function watchAlerts(
   const over = new AbortController();
   const sites = new SiteWatch(AbortSignal.any([signal, over.signal]));
   let listening: Promise<unknown> | undefined;
+  let polled: readonly string[] = [];
   let lastHeartbeat = '';
   try {
     for (; ; await schedule.wait(alerts.unsettled, context)) {
       const began = performance.now();
       const { mute = [], expect = [] } = (await readDocument?.()) ?? topology;
-      const heartbeat = JSON.stringify([
-        mute,
-        expect,
-        sites.visits,
-        await Promise.all(heartbeats.map((one) => one.take(signal))),
-      ]);
+      // After the alarm, a check is due whatever the servers say.
+      if (!schedule.alarm.hasRung) polled = await Promise.all(heartbeats.map((one) => one.take(signal)));
+      const heartbeat = JSON.stringify([mute, expect, sites.visits, polled]);
       if (!schedule.isDue(heartbeat !== lastHeartbeat || alerts.unsettled || newChecks.waiting)) continue;
       const current = { ...access, topology: { ...topology, mute, expect } };
       const observed = await observe(current, { remembered: names.followed });
