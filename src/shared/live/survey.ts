@@ -55,6 +55,9 @@ const problem = schemaOf<LiveProblem>()(
     message: sentence,
     diagnosed: z.literal(true).exactOptional(),
     dockerStopped: z.literal(true).exactOptional(),
+    cause: z
+      .enum(['address-lost', 'bridge-moved', 'file-replaced', 'restart-due', 'former-address', 'firewall'])
+      .exactOptional(),
     sets: list(serverSet, MAX_SERVERS).exactOptional(),
     privatePorts: names.exactOptional(),
     tags: names.exactOptional(),
