@@ -19,18 +19,22 @@ export async function runUnprompted(
   args: readonly string[],
 ): Promise<string> {
   const options = { timeoutMs: TIMEOUT_MS };
-  const withSudo = () =>
-    connection.exec(['sudo', '-n', 'sh', '-s', '--', ...args], { ...options, stdin: script });
-  if (connection.usesSudo?.() === true && !withoutSudo.has(connection)) {
-    const { code, stdout } = await withSudo();
+  const asUser = async () => (await connection.script(script, args, options)).stdout;
+  const withSudo = async (): Promise<string | undefined> => {
+    const { code, stdout } = await connection.exec(['sudo', '-n', 'sh', '-s', '--', ...args], {
+      ...options,
+      stdin: script,
+    });
     if (code === 0) return stdout;
-  }
-  const { stdout } = await connection.script(script, args, options);
-  if (!stdout.includes('file=unreadable') || withoutSudo.has(connection)) return stdout;
-  const asRoot = await withSudo();
-  if (asRoot.code === 0) return asRoot.stdout;
-  withoutSudo.add(connection);
-  return stdout;
+    const hasRun = stdout !== '';
+    if (!hasRun) withoutSudo.add(connection);
+    return undefined;
+  };
+  const triesSudoFirst = connection.usesSudo?.() === true && !withoutSudo.has(connection);
+  if (triesSudoFirst) return (await withSudo()) ?? (await asUser());
+  const output = await asUser();
+  if (!output.includes('file=unreadable') || withoutSudo.has(connection)) return output;
+  return (await withSudo()) ?? output;
 }
 
 /** @param asRoot uses sudo even if it needs a password; otherwise see {@link runUnprompted} */

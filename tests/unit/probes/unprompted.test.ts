@@ -26,7 +26,7 @@ it.each([
   ['needs sudo only for this', false, true, 'user sudo user sudo'],
   ['uses sudo anyway', true, true, 'sudo sudo'],
   ['may not use sudo', false, false, 'user sudo user'],
-  ['may no longer use sudo', true, false, 'sudo user sudo user'],
+  ['may no longer use sudo', true, false, 'sudo user user'],
 ])('reads for a login that %s', async (_, usesSudo, isAllowed, runs) => {
   const output = isAllowed ? 'read' : UNREADABLE;
   expect(await readTwice(usesSudo, isAllowed)).toEqual({ outputs: [output, output], runs });
