@@ -92,11 +92,13 @@ export class FailureAlarm {
     const event = jsonAs(dockerEvent, line);
     if (event === undefined) return;
     const { ID } = event.Actor;
-    const isExpected = this.#expected.has(ID) || this.#stopping.includes(ID);
+    const isRequested = this.#stopping.includes(ID);
     if (isStopRequest(event)) this.#stopping = [ID, ...this.#stopping].slice(0, MAX_STOPPING);
     if (event.Action === 'die') this.#stopping = this.#stopping.filter((id) => id !== ID);
-    if (this.#hasRung || isExpected || !mayBeFailure(event)) return;
-    const [program, now] = [programOf(event), performance.now()];
+    if (this.#hasRung || this.#expected.has(ID) || !mayBeFailure(event)) return;
+    // A stop can be an outage too, but all stops share one limit.
+    const program = isRequested ? 'stop' : programOf(event);
+    const now = performance.now();
     const recent = this.#rings.filter(({ at }) => now - at < MOST.withinMs);
     if (recent.filter((ring) => ring.program === program).length >= MOST.rings) return;
     this.#rings = [...recent, { program, at: now }];

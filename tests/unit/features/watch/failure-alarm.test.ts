@@ -68,14 +68,19 @@ it('rings at most four times a minute for one program, and still for another', a
 });
 
 it.each([
-  ['15', false],
-  ['9', false],
-  ['1', true],
-])('rings for an exit after Docker has sent signal %s: %s', async (signal, rings) => {
-  const { send } = await listening();
-  expect(await send('kill', { signal })).toBe(false);
-  expect(await send('die', { exitCode: '137' })).toBe(rings);
-  expect(await send('die', CRASH)).toBe(true);
+  ['15', true],
+  ['9', true],
+  ['1', false],
+])('rings for a crash after five exits that followed signal %s: %s', async (signal, rings) => {
+  const { schedule, send } = await listening();
+  const exits: boolean[] = [];
+  while (exits.length < 5) {
+    expect(await send('kill', { signal })).toBe(false);
+    exits.push(await send('die', { exitCode: '137' }));
+    schedule.alarm.reset();
+  }
+  expect(exits).toEqual([true, true, true, true, false]);
+  expect(await send('die', CRASH)).toBe(rings);
 });
 
 it('ends the pause after a crash, and then checks twice', async () => {
