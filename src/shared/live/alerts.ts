@@ -173,9 +173,11 @@ export class Alerts {
       const [current, told] = [present.get(key)?.[0], this.#reported.get(key)?.[0]];
       const newsAt = this.#newsAt(current) ?? Number.NEGATIVE_INFINITY;
       const hasOtherCause = current?.cause !== told?.cause;
+      const hasBecomeError = current?.severity === 'error' && told?.severity === 'warning';
       return (
         !this.#reported.has(key) ||
         hasOtherCause ||
+        hasBecomeError ||
         newsAt > (this.#toldAt.get(key) ?? Number.NEGATIVE_INFINITY)
       );
     };

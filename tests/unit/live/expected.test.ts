@@ -181,6 +181,17 @@ it.each<[string, string, Partial<ExpectedService>, ...Change[]]>([
   );
 });
 
+it.each<[string, Partial<ExpectedService> | undefined, string, boolean]>([
+  ['its node, with expect', {}, 'node2', true],
+  ['its node', undefined, 'node2', true],
+  ['another node', undefined, 'node3', false],
+])('judges a failing last instance during a restart of %s', (_, entry, scope, isHealthy) => {
+  const seen = expecting(entry, web(['node2'], check('node2')), restart(scope));
+  const { healthy, problems, warnings } = statusOf(liveStateOf(seen));
+  expect(healthy).toBe(isHealthy);
+  expect((isHealthy ? warnings : problems).map(({ code }) => code)).toContain('name-down');
+});
+
 it('leaves health unknown if the catalog cannot be read', () => {
   const seen = withReadings(expecting({}), { instances: failed('timeout') });
   expect(statusOf(liveStateOf(seen))).toMatchObject({ unknown: true, expected: [{ state: 'unknown' }] });

@@ -1,9 +1,12 @@
-/** Finds the nodes on which a running change of Raftyard excuses an expected instance. Pure. */
+/** Finds the nodes on which a running change of Raftyard excuses the agent and its instances. Pure. */
 import { oncePer } from '../../memo.js';
 import { credibleCopies } from '../../plan/open-work/claims.js';
 import { openAmong, type WorkSummary } from '../../plan/open-work/rules.js';
 import { visibleIn } from '../../reading.js';
+import { msg } from '../../text/index.js';
 import type { Evidence } from '../evidence.js';
+import type { LiveProblem, LiveProblemCode } from '../types.js';
+import type { Cluster } from './rule.js';
 
 /** These stop neither an agent nor Docker. */
 const HARMLESS: readonly WorkSummary['operation'][] = [
@@ -46,3 +49,50 @@ export const nodesBeingChanged = oncePer((evidence: Evidence): ReadonlySet<strin
     );
   return new Set(nodes.filter(isChanged).map(({ name }) => name));
 });
+
+/** What an agent shows between its stop and its return. */
+const OF_RESTART: readonly LiveProblemCode[] = [
+  'container-not-running',
+  'node-unreachable',
+  'node-failed',
+  'not-joined',
+  'not-a-voter',
+];
+
+/** What follows from that until it has handed over the lead, its registrar is back, and its checks have run. */
+const AFTER_RESTART: readonly LiveProblemCode[] = [
+  'leader-disputed',
+  'registrar-lagging',
+  'name-down',
+  'service-unavailable',
+  'check-critical',
+];
+
+/** An expected service has been judged with the change in mind, and a diagnosed or reaped problem has another cause. */
+const mayBeOfRestart = ({ code, expected, diagnosed, reaped }: LiveProblem): boolean =>
+  [...OF_RESTART, ...AFTER_RESTART].includes(code) && !expected && !diagnosed && !reaped;
+
+/** Returns the problems, with warnings for the errors that a running change may cause. It stops only one server at a time. */
+export function withRestartsExcused(
+  found: readonly LiveProblem[],
+  { evidence, datacenters }: Cluster,
+): LiveProblem[] {
+  const absent = new Set(found.flatMap(({ code, node }) => (OF_RESTART.includes(code) ? node : [])));
+  const serversIn = (datacenter: string): string[] =>
+    datacenters
+      .flatMap(({ name, nodes }) => (name === datacenter ? nodes : []))
+      .flatMap(({ name, role }) => (role === 'server' ? name : []));
+  const isOrderly = (datacenter: string): boolean =>
+    serversIn(datacenter).filter((name) => absent.has(name)).length <= 1;
+  const isExcused = (one: LiveProblem): boolean => {
+    if (one.severity !== 'error' || !mayBeOfRestart(one) || nodesBeingChanged(evidence).size === 0)
+      return false;
+    if (!isOrderly(one.datacenter)) return false;
+    const isChanged = (node: string): boolean => nodesBeingChanged(evidence).has(node);
+    if (one.code === 'leader-disputed') return serversIn(one.datacenter).some(isChanged);
+    const nodes = one.node === undefined ? (one.nodes ?? []) : [one.node];
+    return nodes.length > 0 && nodes.every(isChanged);
+  };
+  const hint = msg`A change that is running may have caused this.`;
+  return found.map((one) => (isExcused(one) ? { ...one, severity: 'warning', hint } : one));
+}

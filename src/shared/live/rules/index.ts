@@ -12,6 +12,7 @@ import type { LiveDatacenter, LiveProblem } from '../types.js';
 import { ADOPTED_RULES } from './adopted.js';
 import { AGREEMENT_RULE } from './agreement.js';
 import { BACKUP_RULES } from './backups.js';
+import { withRestartsExcused } from './being-changed.js';
 import { CONTAINER_DNS_RULES } from './container-dns.js';
 import { EXPECTED_RULE, mayPersist } from './expected.js';
 import { FAILED_CONTAINER_RULES } from './failed-containers.js';
@@ -65,8 +66,11 @@ export function* problemSteps(
     yield;
   }
   const found = [
-    ...withNodeMutes(
-      results.flatMap(({ problems }) => problems),
+    ...withRestartsExcused(
+      withNodeMutes(
+        results.flatMap(({ problems }) => problems),
+        cluster,
+      ),
       cluster,
     ),
     ...pruneProblems(cluster),
