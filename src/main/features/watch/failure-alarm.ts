@@ -34,8 +34,10 @@ const isStopRequest = ({ Action, Actor: { Attributes } }: DockerEvent): boolean 
 const programOf = ({ Actor: { Attributes } }: DockerEvent): string =>
   `${Attributes?.image} ${Attributes?.['com.docker.compose.service']}`;
 
-function mayBeFailure({ Action, Actor: { Attributes } }: DockerEvent): boolean {
-  const hasFailed = Action === 'die' ? Attributes?.exitCode !== '0' : Action === 'health_status: unhealthy';
+/** @param isRequested a clean stop can also take away something that is expected */
+function mayBeFailure({ Action, Actor: { Attributes } }: DockerEvent, isRequested: boolean): boolean {
+  const hasFailed =
+    Action === 'die' ? isRequested || Attributes?.exitCode !== '0' : Action === 'health_status: unhealthy';
   return hasFailed && mayBeWorker(Attributes);
 }
 
@@ -95,8 +97,8 @@ export class FailureAlarm {
     const isRequested = this.#stopping.includes(ID);
     if (isStopRequest(event)) this.#stopping = [ID, ...this.#stopping].slice(0, MAX_STOPPING);
     if (event.Action === 'die') this.#stopping = this.#stopping.filter((id) => id !== ID);
-    if (this.#hasRung || this.#expected.has(ID) || !mayBeFailure(event)) return;
-    // A stop can be an outage too, but all stops share one limit.
+    if (this.#hasRung || this.#expected.has(ID) || !mayBeFailure(event, isRequested)) return;
+    // All stops share one limit.
     const program = isRequested ? 'stop' : programOf(event);
     const now = performance.now();
     const recent = this.#rings.filter(({ at }) => now - at < MOST.withinMs);

@@ -83,6 +83,12 @@ it.each([
   expect(await send('die', CRASH)).toBe(rings);
 });
 
+it('rings for a clean exit after docker stop', async () => {
+  const { send } = await listening();
+  await send('kill', { signal: '15' });
+  expect(await send('die', { exitCode: '0' })).toBe(true);
+});
+
 it('ends the pause after a crash, and then checks twice', async () => {
   const { schedule, send } = await listening();
   expect(schedule.isDue(false)).toBe(false);
