@@ -13,7 +13,7 @@ import type { ExpectedContainer, SiteVisit } from '../../../src/shared/live/expe
 import { Alerts, type ObservedCheck, statusOf } from '../../../src/shared/live/index.js';
 import { servesAgain } from '../../../src/shared/live/rules/expected.js';
 import { gapsOver } from '../../../src/shared/live/rules/index.js';
-import { complete } from '../../../src/shared/reading.js';
+import { complete, unavailable } from '../../../src/shared/reading.js';
 import { unmetIn } from '../../../src/shared/settled/unmet.js';
 import { english, msg } from '../../../src/shared/text/index.js';
 import type { Host } from '../../../src/shared/topology/types.js';
@@ -190,6 +190,15 @@ it.each<[string, Partial<ExpectedService> | undefined, string, boolean]>([
   const { healthy, problems, warnings } = statusOf(liveStateOf(seen));
   expect(healthy).toBe(isHealthy);
   expect((isHealthy ? warnings : problems).map(({ code }) => code)).toContain('name-down');
+});
+
+it('gives the advice of the reading that an expected container lacks', () => {
+  const denied = unavailable({ cause: 'no-access', reason: msg`denied`, hint: msg`Allow sudo.` });
+  const { problems } = liveStateOf(withHost(expecting({}), 'node4', { container: denied }));
+  const hints = problems.flatMap(({ code, hint }) =>
+    code === 'expected-unknown' && hint ? english(hint) : [],
+  );
+  expect(hints).toEqual(['Allow sudo.']);
 });
 
 it('leaves health unknown if the catalog cannot be read', () => {

@@ -1,6 +1,6 @@
 /** Collects what a datacenter has of an expected service, in its catalog and on its hosts. Pure. */
 import { oncePer } from '../../memo.js';
-import { visibleIn } from '../../reading.js';
+import { type Gap, visibleIn } from '../../reading.js';
 import type { ExpectedService } from '../../values/expected.js';
 import { matches } from '../../values/mutes.js';
 import { type DatacenterEvidence, type Evidence, isPending } from '../evidence.js';
@@ -27,7 +27,7 @@ export interface Tally {
   readonly restarting: number;
   readonly isRedeploying: boolean;
   /** The hosts that may run it as an unlabeled container, and whose containers are not known. */
-  readonly unread: readonly { readonly host: string; readonly isPending: boolean }[];
+  readonly unread: readonly { readonly host: string; readonly isPending: boolean; readonly gap: Gap }[];
 }
 
 const nodesInMaintenance = oncePer(
@@ -127,7 +127,9 @@ export function tallyOf(
     lacking: idle.map(({ node, container }) => lackingOn(node, container)),
     // A host that neither this computer nor Consul reaches is down, with its containers.
     unread: nodes.flatMap(({ node, host, reading }) =>
-      reading?.state === 'unavailable' && living.has(node) ? { host, isPending: isPending(reading) } : [],
+      reading?.state === 'unavailable' && living.has(node)
+        ? { host, isPending: isPending(reading), gap: reading.gap }
+        : [],
     ),
   };
 }

@@ -42,16 +42,24 @@ function siteProblems(visit: SiteVisit, evidence: Evidence): (LiveProblem | fals
 /** The rule on names reports a catalog that cannot be read. */
 function unknownService({ entry, state, tallies }: JudgedService, evidence: Evidence): LiveProblem | false {
   const { service, datacenter } = entry;
-  const unknown = (reason: Message): LiveProblem => ({
-    ...problem('expected-unknown', { ...NOWHERE, service }, msg`${service} cannot be checked: ${reason}`),
+  const unknown = (reason: Message, hint?: Message): LiveProblem => ({
+    ...problem(
+      'expected-unknown',
+      { ...NOWHERE, service },
+      msg`${service} cannot be checked: ${reason}`,
+      hint,
+    ),
     expected: true,
   });
   if (state !== 'unknown') return false;
   const { datacenters } = evidence;
   if (datacenters.length > 0 && !datacenters.some(({ name }) => matches(datacenter, name)))
     return unknown(msg`the cluster has no datacenter ${datacenter ?? ''}`);
-  const hosts = tallies.flatMap(({ unread }) => unread.map(({ host }) => host));
-  return hosts.length > 0 && unknown(msg`the containers of ${firstOf(hosts)} cannot be read`);
+  const unread = tallies.flatMap((tally) => tally.unread);
+  const hosts = unread.map(({ host }) => host);
+  return (
+    hosts.length > 0 && unknown(msg`the containers of ${firstOf(hosts)} cannot be read`, unread[0]?.gap.hint)
+  );
 }
 
 export const EXPECTED_RULE = rule({
