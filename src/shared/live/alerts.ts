@@ -117,9 +117,13 @@ function unrepaired(
   const remainsAsNote = (old: LiveProblem): boolean =>
     (isOfApplication(old) || old.container !== undefined) &&
     problems.some((current) => keyOf(current) === keyOf(old) || isMutedSince(old, current));
+  const isMissed = ({ container }: LiveProblem): boolean =>
+    container?.group !== undefined &&
+    problems.some(({ code, service }) => code === 'name-down' && service === container.group);
   return ended.filter(
     (old) =>
       remainsAsNote(old) ||
+      isMissed(old) ||
       (isOfService(old) ? silent.has(serviceKey(old)) || isAccepted(old) : isOfMutedNode(old)),
   );
 }

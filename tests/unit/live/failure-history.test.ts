@@ -185,3 +185,11 @@ it('does not call a proxy’s crash resolved when it becomes a loop', () => {
   expect(lines).toEqual(['began worker-failed', 'began container-down', 'ended container-down']);
   expect(alerts.reported).toEqual([]);
 });
+
+it('does not call the crash of an expected worker resolved when it is removed', () => {
+  const alerts = new Alerts();
+  const removed = liveStateOf({ ...FINE, expects: [{ service: 'mail' }] });
+  const states = [liveStateOf(FINE), liveStateOf(amber(1)), removed, removed];
+  const last = states.map((state, index) => alerts.next(state, index * 5000, () => [])).at(-1);
+  expect(last).toMatchObject({ began: [{ code: 'name-down' }], ended: [], withdrawn: [{ code: FAILED }] });
+});
