@@ -69,12 +69,12 @@ more.describe('a service on two hosts', { timeout: LONG_MS }, () => {
   afterAll(() => bareHosts(topology), 120_000);
   beforeEach(afterEarlierTests);
 
-  it('loses a hung instance in about 10 seconds, while one that answers in 3 stays', async () => {
+  it('loses a hung instance in about 30 seconds, while one that answers in 3 stays', async () => {
     await expect.poll(inDns('slow'), SOON).toBe(1);
     const signal = (name: string) => on('docker01', `kill -${name} $(docker top web -o pid | tail -n +2)`);
     await signal('STOP');
     const hungAt = Date.now();
-    while (Date.now() - hungAt < 12_000) expect(await inDns('slow')()).toBe(1);
+    while (Date.now() - hungAt < 40_000) expect(await inDns('slow')()).toBe(1);
     expect(await inDns('web')()).toBe(1);
     await signal('CONT');
     await expect.poll(isHealthy, SOON).toBe(true);
