@@ -2,9 +2,11 @@
 import { describe, expect, it } from 'vitest';
 import { readsNoNode } from '../../../src/main/features/doctor/catalog/access.js';
 import { apiSettingIn } from '../../../src/main/features/doctor/catalog/api-clients.js';
-import { evaluate } from '../../../src/shared/doctor/index.js';
+import { caseOf, evaluate } from '../../../src/shared/doctor/index.js';
 import { parseReport } from '../../../src/shared/doctor/report.js';
-import { english } from '../../../src/shared/text/index.js';
+import { withVerdicts } from '../../../src/shared/doctor/rules/names.js';
+import { problem } from '../../../src/shared/live/problems.js';
+import { english, msg } from '../../../src/shared/text/index.js';
 import { claimId } from '../../../src/shared/values/claims.js';
 import { recordings } from '../../incidents/recordings.js';
 
@@ -518,4 +520,12 @@ it('offers to mute a node’s warning beside a name server only if an applicatio
     );
   expect(offered(warning)).toEqual([]);
   expect(offered([...warning, apiClient])).toMatchObject([{ instance: 'shop', check: 'warning' }]);
+});
+
+it('files the evidence of a name that is down under the host of its instance', () => {
+  const { report } = recorded.find(({ access }) => access === 'host') ?? {};
+  const { start } = caseOf(parseReport(JSON.stringify(report), 'report').evidence);
+  const down = problem('name-down', { datacenter: 'dc1', service: 'db' }, msg`db is down`);
+  const { causes } = withVerdicts(start, [{ ...down, nodes: ['node2'] }]);
+  expect(causes).toMatchObject([{ evidence: [{ host: 'host2' }] }]);
 });

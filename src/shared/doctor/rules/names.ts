@@ -96,7 +96,7 @@ export function withVerdicts(c: Case, verdicts: readonly LiveProblem[]): Case {
     const cause = causes[index];
     const explains = (one: LiveProblem): boolean => one === verdict || cause?.explains?.(one) === true;
     if (cause === undefined) {
-      const host = c.agents[0]?.host ?? '';
+      const host = c.hostOf.get(nodes[0] ?? '') ?? c.agents[0]?.host ?? '';
       const evidence =
         nodes.length === 0
           ? []
