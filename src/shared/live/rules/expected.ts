@@ -1,5 +1,5 @@
 /** Reports the expected addresses, and the expected services that cannot be judged. The rule on names reports the others. */
-import { firstOf, type Message, msg, utcText } from '../../text/index.js';
+import { firstOf, type Message, msg, type Text, utcText } from '../../text/index.js';
 import { matches } from '../../values/mutes.js';
 import type { Evidence } from '../evidence.js';
 import type { SiteVisit } from '../expected/evidence.js';
@@ -42,7 +42,7 @@ function siteProblems(visit: SiteVisit, evidence: Evidence): (LiveProblem | fals
 /** The rule on names reports a catalog that cannot be read. */
 function unknownService({ entry, state, tallies }: JudgedService, evidence: Evidence): LiveProblem | false {
   const { service, datacenter } = entry;
-  const unknown = (reason: Message, hint?: Message): LiveProblem => ({
+  const unknown = (reason: Message, hint?: Text): LiveProblem => ({
     ...problem(
       'expected-unknown',
       { ...NOWHERE, service },
