@@ -181,7 +181,6 @@ export async function openDocker(transports: DockerTransports, pingMs = PING_MS)
         transports.host,
         sessions,
       );
-      agent.prepare(sessions.reusableShare);
       // The ping must also wait for a session, and for its programs to start.
       return through(agent, 2 * pingMs, root);
     };
