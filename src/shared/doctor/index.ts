@@ -47,7 +47,12 @@ export function caseOf(read: InspectedEvidence) {
   const evidence = withRunChecks(read);
   const { at, target } = evidence.inspection;
   const { datacenters, problems } = buildLiveState(
-    { ...evidence, hasMoreNodes: target === 'hosts', hasNoDocument: target !== 'document' },
+    {
+      ...evidence,
+      hasMoreNodes: target === 'hosts',
+      hasNoDocument: target !== 'document',
+      showsRestarts: true,
+    },
     null,
     at,
   );

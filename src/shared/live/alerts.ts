@@ -3,10 +3,11 @@
 import { groupBy } from '../group-by.js';
 import type { Gap } from '../reading.js';
 import { english } from '../text/index.js';
+import { matches } from '../values/mutes.js';
 import { stateOf } from './failure.js';
 import { FailureHistory } from './failure-history.js';
 import { serviceKey } from './names/key.js';
-import { isOfApplication } from './problems.js';
+import { isOfApplication, isVerdict } from './problems.js';
 import { isHealthUnknown } from './status.js';
 import type { LiveProblem, LiveProblemCode, LiveState } from './types.js';
 
@@ -119,7 +120,7 @@ function unrepaired(
     problems.some((current) => keyOf(current) === keyOf(old) || isMutedSince(old, current));
   const isMissed = ({ container }: LiveProblem): boolean =>
     container?.group !== undefined &&
-    problems.some(({ code, service }) => code === 'name-down' && service === container.group);
+    problems.some((one) => one.expected && isVerdict(one) && matches(container.group, one.service ?? ''));
   return ended.filter(
     (old) =>
       remainsAsNote(old) ||

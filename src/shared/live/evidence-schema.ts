@@ -121,6 +121,8 @@ export const evidence = z.object({
   hasMoreNodes: flag.exactOptional(),
   /** The cluster was named by its hosts or its address. Backups belong to a document, so they are not judged. */
   hasNoDocument: flag.exactOptional(),
+  /** A diagnosis must name an agent that is away, also during a change. */
+  showsRestarts: flag.exactOptional(),
   /** The servers' certificates may end with the CA, so its expiry is announced early. */
   longCertificates: flag.exactOptional(),
   /** An apply gives the anonymous token the policy that DNS needs. */

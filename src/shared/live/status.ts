@@ -36,7 +36,7 @@ export interface NodeStatus {
 
 export interface DatacenterStatus {
   readonly name: string;
-  /** Node name; null if the reachable servers do not agree on a leader. */
+  /** Node name; null if the reachable servers do not agree on a leader, unless a change is running. */
   readonly leader: string | null;
   readonly nodes: readonly NodeStatus[];
   /** Service instances in maintenance; a node in maintenance has its own `maintenance`. */

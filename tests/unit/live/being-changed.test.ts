@@ -37,6 +37,7 @@ it.each<[string, string[], Partial<WorkSummary>, boolean]>([
   ['two servers', ['node2', 'node3'], {}, false],
   ['a server that the change leaves alone', ['node2'], { scope: 'node3' }, false],
   ['a server after the restart was killed', ['node2'], { state: 'stopped' }, false],
+  ['a server while another agent is stopped on purpose', ['node2'], { operation: 'stop' }, false],
   ['a server during a change of keys', ['node2'], { operation: 'keys' }, false],
 ])('judges %s', (_, stopped, change, isExcused) => {
   const { healthy, problems, warnings } = statusOf(stateWith(stopped, change));
@@ -73,4 +74,8 @@ it.each([
   expect(liveStateOf(seen).problems).toContainEqual(
     expect.objectContaining({ code: 'leader-disputed', severity }),
   );
+});
+
+it('excuses nothing for a diagnosis', () => {
+  expect(statusOf(liveStateOf({ ...clusterWith(['node2'], {}), showsRestarts: true })).healthy).toBe(false);
 });

@@ -181,12 +181,18 @@ it.each<[string, string, Partial<ExpectedService>, ...Change[]]>([
   );
 });
 
-it.each<[string, Partial<ExpectedService> | undefined, string, boolean]>([
-  ['its node, with expect', {}, 'node2', true],
-  ['its node', undefined, 'node2', true],
-  ['another node', undefined, 'node3', false],
-])('judges a failing last instance during a restart of %s', (_, entry, scope, isHealthy) => {
-  const seen = expecting(entry, web(['node2'], check('node2')), restart(scope));
+const away =
+  (node: string): Change =>
+  (seen) =>
+    withHost(seen, node, { container: complete({ state: 'exited' }) });
+
+it.each<[string, boolean, Partial<ExpectedService> | undefined, ...Change[]]>([
+  ['its agent, with expect', true, {}, restart('node2'), away('node2')],
+  ['its agent', true, undefined, restart('node2'), away('node2')],
+  ['another agent', false, undefined, restart('dc1'), away('node3')],
+  ['no agent yet', false, undefined, restart('dc1')],
+])('judges a failing last instance during a restart of %s', (_, isHealthy, entry, ...changes) => {
+  const seen = expecting(entry, web(['node2'], check('node2')), ...changes);
   const { healthy, problems, warnings } = statusOf(liveStateOf(seen));
   expect(healthy).toBe(isHealthy);
   expect((isHealthy ? warnings : problems).map(({ code }) => code)).toContain('name-down');

@@ -14,6 +14,7 @@ import { NameMemory } from '../../../shared/live/names/memory.js';
 import { nameTags } from '../../../shared/live/names/verdict.js';
 import { NewChecks } from '../../../shared/live/new-checks.js';
 import { lastSaved } from '../../../shared/live/rules/backups.js';
+import { nodesBeingChanged } from '../../../shared/live/rules/being-changed.js';
 import { servesAgain } from '../../../shared/live/rules/expected.js';
 import { gapsOver } from '../../../shared/live/rules/index.js';
 import { goneNote } from '../../../shared/live/rules/names.js';
@@ -231,7 +232,9 @@ export async function watchAlerts(
       isUnreachable = failureOf(evidence.address?.agent ?? PENDING)?.code === 'host-unreachable';
       const liveState = await inSteps(liveStateSteps(evidence, null, Date.now()), context);
       lastHeartbeat = heartbeat;
-      schedule.checked(began, fullCheckMs(current.topology, !hasError(liveState.problems)));
+      // The end of a change can turn its warnings into errors, and the servers would not show that.
+      const isCalm = !hasError(liveState.problems) && nodesBeingChanged(evidence).size === 0;
+      schedule.checked(began, fullCheckMs(current.topology, isCalm));
       schedule.alarm.knowOf(liveState.problems);
       await letOthersRun(context);
       const alert = alerts.next(liveState, began, gapsOver(evidence, liveState.datacenters), {

@@ -1,4 +1,5 @@
 /** Finds the nodes on which a running change of Raftyard excuses the agent and its instances. Pure. */
+import { groupBy } from '../../group-by.js';
 import { oncePer } from '../../memo.js';
 import { credibleCopies } from '../../plan/open-work/claims.js';
 import { openAmong, type WorkSummary } from '../../plan/open-work/rules.js';
@@ -8,13 +9,16 @@ import type { Evidence } from '../evidence.js';
 import type { LiveProblem, LiveProblemCode } from '../types.js';
 import type { Cluster } from './rule.js';
 
-/** These stop neither an agent nor Docker. */
+/** These restart neither an agent nor Docker. */
 const HARMLESS: readonly WorkSummary['operation'][] = [
   'images',
   'token',
   'keys',
   'consul',
   'leadership',
+  'start',
+  'stop',
+  'deregister',
   'unknown',
 ];
 
@@ -51,48 +55,42 @@ export const nodesBeingChanged = oncePer((evidence: Evidence): ReadonlySet<strin
 });
 
 /** What an agent shows between its stop and its return. */
-const OF_RESTART: readonly LiveProblemCode[] = [
-  'container-not-running',
-  'node-unreachable',
-  'node-failed',
-  'not-joined',
-  'not-a-voter',
-];
+const AWAY: readonly LiveProblemCode[] = ['container-not-running', 'node-unreachable', 'node-failed'];
+const GONE: readonly LiveProblemCode[] = ['node-left', 'node-missing', 'node-muted'];
+/** What its instances show until their checks have run again. */
+const OF_INSTANCES: readonly LiveProblemCode[] = ['name-down', 'service-unavailable', 'check-critical'];
 
-/** What follows from that until it has handed over the lead, its registrar is back, and its checks have run. */
-const AFTER_RESTART: readonly LiveProblemCode[] = [
-  'leader-disputed',
-  'registrar-lagging',
-  'name-down',
-  'service-unavailable',
-  'check-critical',
-];
-
-/** An expected service has been judged with the change in mind, and a diagnosed or reaped problem has another cause. */
-const mayBeOfRestart = ({ code, expected, diagnosed, reaped }: LiveProblem): boolean =>
-  [...OF_RESTART, ...AFTER_RESTART].includes(code) && !expected && !diagnosed && !reaped;
-
-/** Returns the problems, with warnings for the errors that a running change may cause. It stops only one server at a time. */
+/** Returns the problems, with warnings for the errors that a running change may cause. It stops one agent of a datacenter at a time. */
 export function withRestartsExcused(
   found: readonly LiveProblem[],
   { evidence, datacenters }: Cluster,
-): LiveProblem[] {
-  const absent = new Set(found.flatMap(({ code, node }) => (OF_RESTART.includes(code) ? node : [])));
-  const serversIn = (datacenter: string): string[] =>
-    datacenters
-      .flatMap(({ name, nodes }) => (name === datacenter ? nodes : []))
-      .flatMap(({ name, role }) => (role === 'server' ? name : []));
-  const isOrderly = (datacenter: string): boolean =>
-    serversIn(datacenter).filter((name) => absent.has(name)).length <= 1;
-  const isExcused = (one: LiveProblem): boolean => {
-    if (one.severity !== 'error' || !mayBeOfRestart(one) || nodesBeingChanged(evidence).size === 0)
-      return false;
-    if (!isOrderly(one.datacenter)) return false;
-    const isChanged = (node: string): boolean => nodesBeingChanged(evidence).has(node);
-    if (one.code === 'leader-disputed') return serversIn(one.datacenter).some(isChanged);
-    const nodes = one.node === undefined ? (one.nodes ?? []) : [one.node];
-    return nodes.length > 0 && nodes.every(isChanged);
+): readonly LiveProblem[] {
+  const changed = nodesBeingChanged(evidence);
+  if (changed.size === 0 || evidence.showsRestarts) return found;
+  const absences = groupBy(
+    found.filter(({ code }) => AWAY.includes(code) || GONE.includes(code)),
+    ({ datacenter }) => datacenter,
+  );
+  const isOfRestart = ({ code, datacenter, node = '', nodes = [node] }: LiveProblem): boolean => {
+    const [away, ...others] = new Set(absences.get(datacenter)?.map((one) => one.node));
+    if (others.length > 0) return false;
+    // The agent may be back already, or only be handing over the lead.
+    if (code === 'registrar-lagging') return changed.has(node);
+    if (code === 'leader-disputed')
+      return datacenters.some(
+        (one) =>
+          one.name === datacenter &&
+          one.nodes.some(({ name, role }) => role === 'server' && changed.has(name)),
+      );
+    const isOnlyThere =
+      away !== undefined && changed.has(away) && nodes.length > 0 && nodes.every((one) => one === away);
+    return isOnlyThere && (AWAY.includes(code) || OF_INSTANCES.includes(code));
   };
   const hint = msg`A change that is running may have caused this.`;
-  return found.map((one) => (isExcused(one) ? { ...one, severity: 'warning', hint } : one));
+  return found.map((one) => {
+    // An expected service has been judged with the change in mind, and a diagnosed or reaped problem has another cause.
+    const isExcused =
+      one.severity === 'error' && !one.expected && !one.diagnosed && !one.reaped && isOfRestart(one);
+    return isExcused ? { ...one, severity: 'warning', hint } : one;
+  });
 }
