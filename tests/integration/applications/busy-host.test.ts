@@ -106,7 +106,7 @@ async function startBystanders(): Promise<void> {
 async function startStack(host: string): Promise<void> {
   const [project, image, command] =
     host === BUSY ? ['front', 'web', 'lpush jobs an-order'] : ['back', 'worker', 'brpop jobs 0'];
-  const loop = `until redis-cli -u $REDIS_URL ${command}; do sleep 1; done; sleep 1d`;
+  const loop = `until redis-cli -u $REDIS_URL ${command}; do busybox sleep 1; done; busybox sleep 1d`;
   await loadImage(host, 'redis:7');
   await shell(
     host,
