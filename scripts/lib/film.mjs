@@ -58,7 +58,7 @@ export async function film({ executable, args, env, folder }) {
     await page.locator('[data-testid="start-container"][data-step="answers"]').waitFor();
     await page.getByTestId('close-start').click();
     await page.getByRole('dialog').waitFor({ state: 'detached' });
-    await page.locator('[data-testid="row-mailer"][data-state="passing"]').waitFor();
+    await page.locator('[data-testid="row-mailer"][data-state="restarted"]').waitFor();
     await shoot('2-repaired');
     await page.getByRole('navigation').getByRole('button', { name: 'Overview' }).click();
     await (await shopInTable(page)).waitFor();
