@@ -35,13 +35,6 @@ const UNSEEN: Visit = {
 
 export const useVisit = create<Visit>(() => UNSEEN);
 
-/** Returns the names of the datacenters that run already, without those that were drawn since. */
-export function deployedDatacenters(): string[] {
-  if (!useVisit.getState().isDeployed) return [];
-  const { datacenters } = useApplied.getState().topology ?? useDocument.getState().shown.draft;
-  return datacenters.map(({ name = '' }) => name);
-}
-
 /** How often an unchanged state is stored again, so that its age stays correct. */
 const REFRESH_MS = 30_000;
 

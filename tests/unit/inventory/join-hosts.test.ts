@@ -25,16 +25,18 @@ function nodesOf(text: string): string[] {
   );
 }
 
-it('makes clients of hosts that join a deployed cluster, also beside a single server', () => {
-  expect(nodesOf(joinHosts(clusterOf(1), [host(4), host(5)], ['dc1']))).toEqual([
+it('makes servers of the first three hosts, also when they are added one at a time', () => {
+  const grown = [2, 3, 4].reduce((text, number) => joinHosts(text, [host(number)]), clusterOf(1));
+  expect(nodesOf(grown)).toEqual([
     'dc1 host1 server',
+    'dc1 host2 server',
+    'dc1 host3 server',
     'dc1 host4 client',
-    'dc1 host5 client',
   ]);
 });
 
-it('completes three servers before the first deployment', () => {
-  expect(nodesOf(joinHosts(clusterOf(2), [host(4), host(5)], [])).slice(2)).toEqual([
+it('makes clients of the rest of a list, once there are three servers', () => {
+  expect(nodesOf(joinHosts(clusterOf(2), [host(4), host(5)])).slice(2)).toEqual([
     'dc1 host4 server',
     'dc1 host5 client',
   ]);
@@ -42,7 +44,7 @@ it('completes three servers before the first deployment', () => {
 
 it('follows the roles and datacenters of the list, and gives a new datacenter servers', () => {
   const hosts = [host(4, { role: 'server' }), host(5), host(6, { datacenter: 'west' })];
-  expect(nodesOf(joinHosts(clusterOf(3), hosts, ['dc1'])).slice(3)).toEqual([
+  expect(nodesOf(joinHosts(clusterOf(3), hosts)).slice(3)).toEqual([
     'dc1 host4 server',
     'dc1 host5 client',
     'west host6 server',
@@ -50,13 +52,13 @@ it('follows the roles and datacenters of the list, and gives a new datacenter se
 });
 
 it('gives a jump host no node', () => {
-  const text = joinHosts(clusterOf(3), [host(9, { jumpOnly: true }), host(4, { jump: ['host9'] })], ['dc1']);
+  const text = joinHosts(clusterOf(3), [host(9, { jumpOnly: true }), host(4, { jump: ['host9'] })]);
   expect(nodesOf(text).slice(3)).toEqual(['dc1 host4 client']);
 });
 
 it('first fills the nodes that were drawn without an address', () => {
   const drawn = fromTemplate('three', { name: 'shop', addresses: [] });
-  expect(nodesOf(joinHosts(drawn, [host(1, { role: 'client' }), host(2), host(3), host(4)], []))).toEqual([
+  expect(nodesOf(joinHosts(drawn, [host(1, { role: 'client' }), host(2), host(3), host(4)]))).toEqual([
     'dc1 host2 server',
     'dc1 host3 server',
     'dc1 host4 server',
@@ -66,7 +68,7 @@ it('first fills the nodes that were drawn without an address', () => {
 
 it('starts the first datacenter of an empty document, and keeps its comments', () => {
   const empty = `# Our shop.\n${fromTemplate('empty', { name: 'shop', addresses: [] })}`;
-  const text = joinHosts(empty, [host(1)], []);
+  const text = joinHosts(empty, [host(1)]);
   expect(nodesOf(text)).toEqual(['dc1 host1 server']);
   expect(text).toContain('# Our shop.');
 });

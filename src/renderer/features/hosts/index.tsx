@@ -6,7 +6,6 @@ import { attempt, notify } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
 import { closeDialog, useUi } from '../../stores/ui.js';
-import { deployedDatacenters } from '../../stores/visit.js';
 import { Dialog, DialogButtons, Form } from '../../ui/dialogs.js';
 import { HostSource, NOTHING_ENTERED, type SourceName } from './HostSource.js';
 import styles from './hosts.module.css';
@@ -35,7 +34,7 @@ function AddHostsDialog({ tab }: { readonly tab: SourceName }) {
     if (!ready) return;
     attempt(() => {
       const joining = hosts.map((host) => ({ ...shared, ...host }));
-      useDocument.getState().edit((text) => joinHosts(text, joining, deployedDatacenters()));
+      useDocument.getState().edit((text) => joinHosts(text, joining));
       useUi.setState({ wantsFit: true });
       closeDialog();
       notify(

@@ -20,16 +20,14 @@ export interface JoiningHost extends HostFields {
   readonly jumpOnly?: boolean | undefined;
 }
 
-/** Returns the roles of new nodes. A deployed datacenter gains clients; any other first gets three servers. */
+/** Returns the roles of new nodes. As in a new document, a datacenter first gets three servers. */
 export function newRoles(
   hosts: readonly Pick<JoiningHost, 'role'>[],
   datacenter: Draft['datacenters'][number] | undefined,
-  deployed: readonly string[],
 ): Role[] {
   const servers = datacenter?.nodes.filter(({ role }) => role === 'server').length ?? 0;
-  const isDeployed = servers > 0 && deployed.includes(datacenter?.name ?? '');
   const wanted = hosts.map(({ role }) => (role === undefined ? {} : { role }));
-  return rolesOf(wanted, isDeployed ? 0 : DEFAULT_SERVERS - servers);
+  return rolesOf(wanted, DEFAULT_SERVERS - servers);
 }
 
 const draftOf = (text: string): Draft => TopologyDocument.open(text).draft;
@@ -50,27 +48,21 @@ function fillDrawnNodes(before: string, datacenter: number, hosts: readonly Join
   return { text, left };
 }
 
-function joinDatacenter(
-  before: string,
-  name: string,
-  hosts: readonly JoiningHost[],
-  deployed: readonly string[],
-): string {
+function joinDatacenter(before: string, name: string, hosts: readonly JoiningHost[]): string {
   const index = draftOf(before).datacenters.findIndex((datacenter) => datacenter.name === name);
   const found = index < 0 ? addDatacenter(before, name) : { text: before, datacenter: index };
   const { datacenter } = found;
   const { text, left } = fillDrawnNodes(found.text, datacenter, hosts);
-  const roles = newRoles(left, draftOf(text).datacenters[datacenter], deployed);
+  const roles = newRoles(left, draftOf(text).datacenters[datacenter]);
   const nodes = left.map((host, place) => ({ datacenter, host: host.name, role: roles[place] ?? 'client' }));
   return addNodes(text, nodes).text;
 }
 
-/** @param deployed the names of the datacenters that run already */
-export function joinHosts(text: string, hosts: readonly JoiningHost[], deployed: readonly string[]): string {
+export function joinHosts(text: string, hosts: readonly JoiningHost[]): string {
   const first = draftOf(text).datacenters[0]?.name ?? DEFAULT_DATACENTER;
   const members = hosts.filter(({ jumpOnly }) => jumpOnly !== true);
   let joined = addHosts(text, hosts);
   for (const [name, group] of groupBy(members, ({ datacenter = first }) => datacenter))
-    joined = joinDatacenter(joined, name, group, deployed);
+    joined = joinDatacenter(joined, name, group);
   return joined;
 }

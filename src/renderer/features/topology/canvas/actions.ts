@@ -13,7 +13,6 @@ import {
 import { moveToHost } from '../../../commands/drawn-nodes.js';
 import { attempt, notify } from '../../../commands/notify.js';
 import { type Selected, useUi } from '../../../stores/ui.js';
-import { deployedDatacenters } from '../../../stores/visit.js';
 import { isNarrow } from '../panels.js';
 import { areaIds, areaNear, cardAt, pinned, snap } from './arrange.js';
 import { type Dragged, type PaletteItem, receivingCard } from './drag.js';
@@ -95,7 +94,7 @@ export function placeHost(host: string, at?: Position, chosen?: Role): void {
     if (known !== undefined) return goTo(known);
     const datacenter = datacenterFor(at);
     const drawn = doc().model.draft.datacenters[datacenter];
-    const [role = 'client'] = newRoles([{ role: chosen }], drawn, deployedDatacenters());
+    const [role = 'client'] = newRoles([{ role: chosen }], drawn);
     insert({ datacenter, role, host }, at);
   });
 }
