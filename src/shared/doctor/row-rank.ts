@@ -1,8 +1,8 @@
 /** The color of a row of problems, and its place in the list. The table of services and the top bar use the same colors. Pure. */
+import { hasTrait } from '../live/problem-codes.js';
 import { isOfApplication } from '../live/problems.js';
 import { isAboutData } from '../live/server-sets.js';
-import { LEADERLESS } from '../live/status.js';
-import type { LiveProblem, LiveProblemCode } from '../live/types.js';
+import type { LiveProblem } from '../live/types.js';
 
 interface Row extends Pick<LiveProblem, 'code' | 'severity'> {
   readonly problems: readonly LiveProblem[];
@@ -29,10 +29,8 @@ export function toneOfRow({ code, severity, problems }: Row): 'bad' | 'warn' | '
   return severity === 'warning' || problems.some(isInDoubt) ? 'warn' : 'muted';
 }
 
-const SITE_OUTAGES: ReadonlySet<LiveProblemCode> = new Set(['name-down', 'container-down', 'site-down']);
-
 const isOutage = (problem: LiveProblem): boolean =>
-  SITE_OUTAGES.has(problem.code) || LEADERLESS.has(problem.code) || isAboutData(problem);
+  hasTrait(problem, 'outage') || hasTrait(problem, 'leaderless') || isAboutData(problem);
 
 function rankOf(row: Row): number {
   const [tone, isError] = [toneOfRow(row), row.severity === 'error'];

@@ -1,31 +1,25 @@
 /** Puts an unfinished change before its symptoms in the app's problem list. Pure. */
+import { canFollowFrom } from '../live/problem-codes.js';
 import type { Remedy } from '../live/remedies.js';
 import { LEADERLESS } from '../live/status.js';
-import type { LiveProblemCode } from '../live/types.js';
 import type { HintAction } from '../text/index.js';
 import type { ProblemRow } from './overview.js';
 
-const OF_TOKENS: readonly LiveProblemCode[] = [
-  'token-rejected',
-  'registrar-lagging',
-  'checks-unsynced',
-  'env-file-outdated',
-];
+/** The actions that finish an interrupted change of the tokens. */
+const CHANGES_TOKENS: readonly HintAction[] = ['rotate-all', 'acl-reset', 'snapshot-restore'];
 
-/** What an interrupted change causes, by the action that finishes it. */
-const SYMPTOMS: Partial<Record<HintAction, readonly LiveProblemCode[]>> = {
-  'rotate-all': [...OF_TOKENS, 'token-revived'],
-  'acl-reset': OF_TOKENS,
-  'snapshot-restore': OF_TOKENS,
-};
+const isLeftBy = (action: HintAction, row: ProblemRow): boolean =>
+  row.code === 'token-revived'
+    ? action === 'rotate-all'
+    : CHANGES_TOKENS.includes(action) && canFollowFrom(row, 'tokens');
 
 const isWork = ({ code }: ProblemRow): boolean => code === 'work-unfinished' || code === 'run-unfinished';
 
 /** No change can be finished before these are solved. */
 const isObstacle = ({ code }: ProblemRow): boolean => code === 'data-lost' || LEADERLESS.has(code);
 
-const explains = ({ remedies }: ProblemRow, { code }: ProblemRow): boolean =>
-  remedies.some((one) => one.kind === 'hint' && SYMPTOMS[one.action]?.includes(code));
+const explains = ({ remedies }: ProblemRow, row: ProblemRow): boolean =>
+  remedies.some((one) => one.kind === 'hint' && isLeftBy(one.action, row));
 
 /** The buttons that abandon a change or destroy a cluster must say so. */
 const asFinish = (remedy: Remedy): Remedy =>

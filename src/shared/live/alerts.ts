@@ -7,9 +7,10 @@ import { matches } from '../values/mutes.js';
 import { stateOf } from './failure.js';
 import { FailureHistory } from './failure-history.js';
 import { serviceKey } from './names/key.js';
+import { hasTrait } from './problem-codes.js';
 import { isOfApplication, isVerdict } from './problems.js';
 import { isHealthUnknown } from './status.js';
-import type { LiveProblem, LiveProblemCode, LiveState } from './types.js';
+import type { LiveProblem, LiveState } from './types.js';
 
 /** How long a problem must persist, or stay resolved, before an alert: longer than a leader election. */
 const SETTLED_MS = 5000;
@@ -50,13 +51,6 @@ export interface HidingGap {
   readonly subject: string;
   readonly cause: Gap['cause'];
 }
-
-const NOTED: ReadonlySet<LiveProblemCode> = new Set([
-  'container-crashed',
-  'container-unregistered',
-  'name-degraded',
-  'name-waiting',
-]);
 
 /** What a watcher knows of names. */
 interface Names {
@@ -272,7 +266,7 @@ export class Alerts {
       if (problem.reaped && this.#reported.get(keyOf(problem))?.some(({ reaped }) => !reaped))
         return [{ ...problem, severity: 'note' }];
       const runsAgain = problem.container?.running !== undefined;
-      return problem.severity === 'note' && NOTED.has(problem.code) && !runsAgain ? [problem] : [];
+      return problem.severity === 'note' && hasTrait(problem, 'news') && !runsAgain ? [problem] : [];
     });
     const known = this.#noted;
     this.#noted = new Set(notes.map(({ message }) => english(message)));

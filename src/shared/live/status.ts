@@ -5,6 +5,7 @@ import type { Message } from '../text/index.js';
 import { type DatacenterEvidence, PENDING } from './evidence.js';
 import type { ExpectedState } from './expected/types.js';
 import { maintenanceOf } from './maintenance.js';
+import { codesWith, hasTrait } from './problem-codes.js';
 import type {
   LiveConnection,
   LiveNode,
@@ -80,70 +81,24 @@ export interface ClusterStatus {
   readonly connection?: LiveConnection;
 }
 
-const OUT_OF_SIGHT: ReadonlySet<LiveProblemCode> = new Set([
-  'access-limited',
-  'expected-unknown',
-  'other-cluster',
-  'stale',
-  'token-needed',
-  'unreadable',
-]);
-/** These show only that this computer gets no answer. */
-const SILENCE: ReadonlySet<LiveProblemCode> = new Set(['host-unreachable', 'node-unreachable']);
-
 /** Returns whether a problem is that a part of the cluster cannot be read. */
-export const isUnread = ({ code, expected }: LiveProblem): boolean => OUT_OF_SIGHT.has(code) && !expected;
+export const isUnread = (one: LiveProblem): boolean => hasTrait(one, 'unread') && !one.expected;
 
 /** Returns whether a problem is only about what this computer can read. */
-export const showsNoFailure = ({ code }: LiveProblem): boolean => OUT_OF_SIGHT.has(code) || SILENCE.has(code);
+export const showsNoFailure = (one: LiveProblem): boolean =>
+  hasTrait(one, 'unread') || hasTrait(one, 'silence');
 
 /** Returns whether a cluster shows no failure, but its leader, voters, members or service health could not be read completely. */
 export function isHealthUnknown({ problems }: Pick<LiveState, 'problems'>): boolean {
-  const errors = problems.filter(({ severity, code }) => severity === 'error' && !SILENCE.has(code));
-  return errors.length > 0 && errors.every(({ code }) => OUT_OF_SIGHT.has(code));
+  const errors = problems.filter((one) => one.severity === 'error' && !hasTrait(one, 'silence'));
+  return errors.length > 0 && errors.every((one) => hasTrait(one, 'unread'));
 }
 
-/** Problems that mean a datacenter has no agreed leader. */
-export const LEADERLESS: ReadonlySet<LiveProblemCode> = new Set([
-  'stale',
-  'no-leader',
-  'leader-disputed',
-  'quorum-lost',
-]);
-
-/** Problems that say what fails, but not why. */
-const SYMPTOMS: ReadonlySet<LiveProblemCode> = new Set([
-  ...LEADERLESS,
-  'split-servers',
-  'node-failed',
-  'node-left',
-  'node-missing',
-  'node-unreachable',
-  'not-joined',
-  'container-not-running',
-  'client-failing',
-  'checks-unsynced',
-  'check-critical',
-  'service-unavailable',
-  'wan-cut',
-  'unreadable',
-]);
-/** Problems that account for such symptoms. */
-const CAUSES: ReadonlySet<LiveProblemCode> = new Set([
-  'data-lost',
-  'host-unreachable',
-  'docker-unavailable',
-  'certificate-expired',
-  'token-rejected',
-  'servers-disagree',
-  'node-id-differs',
-  'returned',
-  'other-cluster',
-]);
+export const LEADERLESS: ReadonlySet<LiveProblemCode> = new Set(codesWith('leaderless'));
 
 /** Returns whether a cluster's errors leave their cause open. */
 export const hasOnlySymptoms = (errors: readonly LiveProblem[]): boolean =>
-  errors.some(({ code }) => SYMPTOMS.has(code)) && !errors.some(({ code }) => CAUSES.has(code));
+  errors.some((one) => hasTrait(one, 'symptom')) && !errors.some((one) => hasTrait(one, 'cause'));
 
 function nodeOf(node: LiveNode, leader: string | null): NodeStatus {
   const { name, role, address, status, voter, version, security, maintenance } = node;

@@ -10,8 +10,9 @@ import type {
   LogEntry,
 } from '../../live/inspection.js';
 import type { ObservedMember } from '../../live/observations.js';
+import { canFollowFrom } from '../../live/problem-codes.js';
 import { LEADERLESS } from '../../live/status.js';
-import type { LiveDatacenter, LiveProblem, LiveProblemCode } from '../../live/types.js';
+import type { LiveDatacenter, LiveProblem } from '../../live/types.js';
 import { type Gap, visibleIn } from '../../reading.js';
 import { english, type Message, type Text } from '../../text/index.js';
 import { sameAddress } from '../../values/index.js';
@@ -172,56 +173,17 @@ export function complained(agent: Agent, pattern: RegExp): Observation[] {
   return reason === undefined ? quoted(agent, pattern) : [saw(agent, reason)];
 }
 
-const OF_SERVERS: ReadonlySet<LiveProblemCode> = new Set([
-  ...LEADERLESS,
-  'unreadable',
-  'quorum-at-risk',
-  'autopilot-unhealthy',
-]);
-
-const OF_AGENT: ReadonlySet<LiveProblemCode> = new Set([
-  'node-failed',
-  'node-left',
-  'node-missing',
-  'node-unreachable',
-  'node-differs',
-  'node-id-differs',
-  'not-joined',
-  'not-a-voter',
-  'container-not-running',
-  'client-failing',
-  'checks-unsynced',
-  'service-missing',
-  'registrar-down',
-  'registrar-lagging',
-]);
-
-const OUT_OF_SYNC: ReadonlySet<LiveProblemCode> = new Set([
-  'check-critical',
-  'checks-unsynced',
-  'service-missing',
-  'registrar-lagging',
-]);
-
-/** Without a leader, every agent has these. */
-const WITHOUT_LEADER: ReadonlySet<LiveProblemCode> = new Set([
-  'not-joined',
-  'not-a-voter',
-  'client-failing',
-  'checks-unsynced',
-  'service-missing',
-]);
-
 export const hasOutage = ({ problems }: LiveCase, datacenter: string): boolean =>
   problems.some((one) => one.datacenter === datacenter && LEADERLESS.has(one.code));
 
 /** Returns a test for the problems that follow when a datacenter's servers are at fault. */
 export function ofServers(c: LiveCase, datacenter: string): (problem: LiveProblem) => boolean {
   const isOut = hasOutage(c, datacenter);
-  return ({ code, datacenter: own }) =>
-    own === datacenter && OF_SERVERS.has(code)
-      ? true
-      : isOut && (code === 'wan-cut' || (own === datacenter && WITHOUT_LEADER.has(code)));
+  return (problem) => {
+    const isHere = problem.datacenter === datacenter;
+    const followsFromOutage = problem.code === 'wan-cut' || (isHere && canFollowFrom(problem, 'leader'));
+    return (isHere && canFollowFrom(problem, 'servers')) || (isOut && followsFromOutage);
+  };
 }
 
 /** Returns a test for the problems that follow when these nodes are down or cut off. */
@@ -241,14 +203,15 @@ export function ofNodes(
     seen?.servers.some(({ node }) => given.has(node) || (node === '' && agents.length > 0));
   const ofAll = ofServers(c, datacenter);
   return (problem) =>
-    (OF_AGENT.has(problem.code) && names.has(problem.node ?? '')) || (affectsAll === true && ofAll(problem));
+    (canFollowFrom(problem, 'agent') && names.has(problem.node ?? '')) ||
+    (affectsAll === true && ofAll(problem));
 }
 
 /** Returns a test for the problems that follow when a node cannot update its services and checks in the catalog. */
 export const ofOutdatedCatalog =
   (datacenter: string, nodes: ReadonlySet<string>) =>
   ({ code, datacenter: own, node = '' }: LiveProblem): boolean =>
-    nodes.has(node) && own === datacenter && OUT_OF_SYNC.has(code);
+    nodes.has(node) && own === datacenter && canFollowFrom({ code }, 'sync');
 
 export const ofAgents = (c: Case, agents: readonly Agent[]): ((problem: LiveProblem) => boolean) =>
   ofNodes(
@@ -288,7 +251,8 @@ export const isBlamed = ({ causes }: LiveCase, node: string): boolean =>
 export const isTroubled = (c: Case, agent: Agent): boolean =>
   !agent.leader ||
   c.problems.some(
-    ({ node, code, severity }) => node === agent.node && severity === 'error' && OF_AGENT.has(code),
+    ({ node, code, severity }) =>
+      node === agent.node && severity === 'error' && canFollowFrom({ code }, 'agent'),
   );
 
 /** Returns whether one agent has another as a living member; undefined if its members are unknown. */

@@ -1,18 +1,11 @@
 /** Finds the agents that the problems of `status` show to be down, and describes them. */
 import { isStopped } from '../../live/deployed.js';
 import { verdictsOf } from '../../live/names/index.js';
-import type { LiveNode, LiveProblem, LiveProblemCode } from '../../live/types.js';
+import { hasTrait } from '../../live/problem-codes.js';
+import type { LiveNode, LiveProblem } from '../../live/types.js';
 import { asAgent, asNode, type Message, msg, namesOr, plural } from '../../text/index.js';
 import type { FaultCode } from '../codes.js';
 import { hasOutage, type LiveCase, openProblems } from './case.js';
-
-const AGENT_DOWN: ReadonlySet<LiveProblemCode> = new Set([
-  'container-not-running',
-  'node-failed',
-  'node-unreachable',
-  'node-left',
-  'node-missing',
-]);
 
 /** An agent that is down, and why. */
 export interface Down {
@@ -38,7 +31,7 @@ export function downAgents(c: LiveCase): Down[] {
   const open = openProblems(c);
   const byHost = new Map(open.filter(isCutOff).map((one) => [one.host, one]));
   const byNode = new Map(
-    open.filter(({ code }) => AGENT_DOWN.has(code)).map((one) => [`${one.datacenter}/${one.node}`, one]),
+    open.filter((one) => hasTrait(one, 'agent-down')).map((one) => [`${one.datacenter}/${one.node}`, one]),
   );
   const inspected = new Map(c.agents.map((agent) => [agent.node, agent]));
   return c.datacenters.flatMap(({ name: datacenter, nodes }) => {

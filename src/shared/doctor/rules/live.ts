@@ -1,6 +1,7 @@
 /** The rules that need only the problems of `status`. The Overview runs them alone, and `doctor` runs them after those with better evidence. */
 
 import { groupBy } from '../../group-by.js';
+import { codesWith } from '../../live/problem-codes.js';
 import { LEADERLESS } from '../../live/status.js';
 import type { LiveProblem, LiveProblemCode } from '../../live/types.js';
 import { asNode, causeOf, type Message, msg, namesOr } from '../../text/index.js';
@@ -58,17 +59,10 @@ function outageText({ code, datacenter, message }: LiveProblem, down: readonly D
 }
 
 /** The problems and findings that lost data does not cause. */
-const APART_FROM_DATA: ReadonlySet<LiveProblemCode | FindingCode> = new Set([
-  'data-lost',
-  'host-unreachable',
-  'docker-unavailable',
-  'disk-filling',
+const APART_FROM_DATA = new Set<LiveProblemCode | FindingCode>([
+  ...codesWith('beside-data'),
   'disk-full',
   'disk-read-only',
-  'clock-apart',
-  'port-open',
-  'port-not-closed',
-  'work-unfinished',
 ]);
 
 /** Explains nearly all problems of a datacenter that has lost its data: they cannot be solved before it is restored. */

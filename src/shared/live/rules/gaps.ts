@@ -5,7 +5,8 @@ import { UNLOCK_OR_HOSTS } from '../../plan/security/lost.js';
 import type { Gap } from '../../reading.js';
 import { english, msg, namesOr, suggest } from '../../text/index.js';
 import { copyOf, type Message } from '../../text/message.js';
-import { problem, SEVERITY } from '../problems.js';
+import { PROBLEM_CODES } from '../problem-codes.js';
+import { problem } from '../problems.js';
 import type { LiveProblem, LiveProblemCode } from '../types.js';
 import { type Cluster, nodesByHost, type Skipped } from './rule.js';
 
@@ -71,7 +72,8 @@ function isOfAbsentNode({ node, host = '' }: Skipped['place'], cluster: Cluster)
 /** Its rule joins the readings of all agents, including absent ones. An unread agent that is alive also has gaps of its own. */
 const OF_ALL_AGENTS: LiveProblemCode = 'dns-token-rejected';
 
-const isFault = (code: LiveProblemCode): boolean => SEVERITY[code] === 'error' && code !== OF_ALL_AGENTS;
+const isFault = (code: LiveProblemCode): boolean =>
+  PROBLEM_CODES[code].severity === 'error' && code !== OF_ALL_AGENTS;
 
 /** Consul has no such report with Raft protocol 2, which reads like a denial. A real one also keeps the rules on Raft from their reading. */
 const OF_AUTOPILOT: readonly LiveProblemCode[] = ['autopilot-unhealthy', 'not-joined'];

@@ -8,6 +8,7 @@ import { serviceKey } from '../names/key.js';
 import { fatesOf } from '../names/recovery.js';
 import { lapsedText, muteHint, pruneText } from '../names/text.js';
 import type { JudgedInstance } from '../names/types.js';
+import { codesWith } from '../problem-codes.js';
 import { isAboutList, problem } from '../problems.js';
 import { LEADERLESS } from '../status.js';
 import type { LiveProblem, LiveProblemCode } from '../types.js';
@@ -15,14 +16,9 @@ import { type Cluster, eachDatacenter, nodesByHost } from './rule.js';
 
 /** The problems that only say that a node is down. The first that it has offers its entry. */
 const DOWN: readonly LiveProblemCode[] = [
-  'container-not-running',
-  'node-failed',
-  'node-left',
-  'node-missing',
-  'node-unreachable',
+  ...codesWith('agent-down'),
   'not-in-topology',
-  'host-unreachable',
-  'docker-unavailable',
+  ...codesWith('host-down'),
 ];
 
 /** No agent runs the checks of such a node, and its registrar has none to register with. */

@@ -7,7 +7,8 @@ import { resolvedFrom, survivorsIn } from '../names/resolved.js';
 import { goneText, isReaped, muteHint, mutesFor, verdictText } from '../names/text.js';
 import type { NameVerdict } from '../names/types.js';
 import { warningsFail } from '../names/warnings.js';
-import { problem, VERDICT_CODES } from '../problems.js';
+import { codesWith } from '../problem-codes.js';
+import { problem } from '../problems.js';
 import { checksOf } from '../sight.js';
 import type { LiveEvent, LiveProblem } from '../types.js';
 import { type Cluster, eachDatacenter, rule } from './rule.js';
@@ -62,7 +63,7 @@ export const goneNote = (
 
 export const NAMES_RULE = rule({
   subject: msg`services`,
-  codes: [...VERDICT_CODES, 'service-withheld'],
+  codes: [...codesWith('verdict'), 'service-withheld'],
   essential: (datacenter) => msg`the services of ${datacenter} cannot be read`,
   over: eachDatacenter,
   needs: ({ seen, current }, { evidence }) => {
