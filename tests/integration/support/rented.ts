@@ -179,6 +179,12 @@ function answersIn(output: string): { readonly reached: string[]; readonly round
   return { reached: lines.slice(0, -1).sort(), rounds: Number(lines.at(-1)) };
 }
 
+/** Returns the targets that answer the machine on which `run` runs a script. */
+export const reachedThrough = async (
+  run: (script: string) => Promise<string>,
+  targets: readonly Target[],
+): Promise<string[]> => answersIn(await run(tryCommand(0, targets))).reached;
+
 /** Returns the targets that answer a host, or one of its containers. */
 export async function reachedFrom(
   host: string,
@@ -187,7 +193,7 @@ export async function reachedFrom(
 ): Promise<string[]> {
   const enter =
     container === undefined ? '' : `nsenter -n -t "$(docker inspect -f '{{.State.Pid}}' ${container})" `;
-  return answersIn(await onRented(host, enter + tryCommand(0, targets))).reached;
+  return await reachedThrough((script) => onRented(host, enter + script), targets);
 }
 
 /** A machine on the public side that is not part of the cluster. */
@@ -237,8 +243,8 @@ export class Stranger {
   }
 
   /** Returns the targets that answer. */
-  async reaches(targets: readonly Target[]): Promise<string[]> {
-    return answersIn(await this.run(tryCommand(0, targets))).reached;
+  reaches(targets: readonly Target[]): Promise<string[]> {
+    return reachedThrough((script) => this.run(script), targets);
   }
 
   /** Tries the targets ten times a second while `work` runs, and returns each answer. */
