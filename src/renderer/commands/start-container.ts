@@ -3,7 +3,7 @@ import type { ListedContainer } from '../../shared/capabilities/registrar/live/c
 import { isLost, type Replica } from '../../shared/capabilities/registrar/live/table-rows.js';
 import type { Workload } from '../../shared/capabilities/registrar/live/workloads.js';
 import { type ErrorEnvelope, toEnvelope } from '../../shared/errors.js';
-import { isStartable, stateOf } from '../../shared/live/failure.js';
+import { isStartable } from '../../shared/live/failure.js';
 import {
   type ContainerRequest,
   type ContainerTarget,
@@ -63,7 +63,7 @@ export function changesOf(workload: PlacedWorkload): readonly Change[] {
   const { place, crash, listed } = workload;
   if (place !== undefined && isLost(place)) return [];
   if (startableId(workload) !== undefined) return ['start'];
-  if (crash !== undefined && stateOf(crash) === 'looping') return ['stop'];
+  if (crash?.state === 'looping') return ['stop'];
   return listed === undefined ? [] : changesOfListed(listed);
 }
 

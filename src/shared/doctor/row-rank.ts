@@ -1,4 +1,5 @@
 /** The color of a row of problems, and its place in the list. The table of services and the top bar use the same colors. Pure. */
+import { works } from '../live/failure.js';
 import { hasTrait } from '../live/problem-codes.js';
 import { isOfApplication } from '../live/problems.js';
 import { isAboutData } from '../live/server-sets.js';
@@ -12,7 +13,7 @@ const hasFaultyContainer = ({ container }: LiveProblem): boolean =>
   container !== undefined && !container.muted;
 
 function isFailureOfApplication(problem: LiveProblem): boolean {
-  if (hasFaultyContainer(problem)) return problem.container?.running !== 'restarted';
+  if (problem.container && hasFaultyContainer(problem)) return !works(problem.container.state);
   return isOfApplication(problem) && (problem.severity === 'error' || problem.reaped === true);
 }
 

@@ -4,7 +4,7 @@ import { groupBy } from '../group-by.js';
 import type { Gap } from '../reading.js';
 import { english } from '../text/index.js';
 import { matches } from '../values/mutes.js';
-import { stateOf } from './failure.js';
+import { stillRuns, withState } from './failure.js';
 import { FailureHistory } from './failure-history.js';
 import { serviceKey } from './names/key.js';
 import { hasTrait } from './problem-codes.js';
@@ -79,7 +79,7 @@ const hasWorsened = ({ severity, node, container }: LiveProblem, current: readon
 
 /** A worker's crash is proven, and has no verdict to wait for, so it need not settle. */
 const isCrashOfWorker = ({ container }: LiveProblem): boolean =>
-  container?.group !== undefined && ['down', 'looping', 'restarted'].includes(stateOf(container));
+  container?.group !== undefined && ['down', 'looping', 'restarted'].includes(container.state);
 
 /** A mute turns `container-down` into a note with another code. */
 const isMutedSince = (old: LiveProblem, { container }: LiveProblem): boolean =>
@@ -138,8 +138,11 @@ export class Alerts {
   /** When each reported problem was last told. */
   readonly #toldAt = new Map<string, number>();
 
-  /** @param reported unresolved problems that an earlier watch reported */
-  constructor(reported: readonly LiveProblem[] = []) {
+  /** @param stored unresolved problems that an earlier watch reported, perhaps in an earlier release */
+  constructor(stored: readonly LiveProblem[] = []) {
+    const reported = stored.map((one) =>
+      one.container ? { ...one, container: withState(one.container) } : one,
+    );
     this.#reported = new Map(groupBy(reported, keyOf));
     for (const { node = '', container } of reported) if (container) this.#failures.recall(node, container);
   }
@@ -265,7 +268,7 @@ export class Alerts {
       // An outage that was reported earlier gets a note when it is reaped.
       if (problem.reaped && this.#reported.get(keyOf(problem))?.some(({ reaped }) => !reaped))
         return [{ ...problem, severity: 'note' }];
-      const runsAgain = problem.container?.running !== undefined;
+      const runsAgain = problem.container !== undefined && stillRuns(problem.container.state);
       return problem.severity === 'note' && hasTrait(problem, 'news') && !runsAgain ? [problem] : [];
     });
     const known = this.#noted;

@@ -2,6 +2,7 @@
 import { type Message, msg, plural } from '../text/index.js';
 import { areAllServing, expectedDownIn, expectedParts } from './expected/text.js';
 import type { ExpectedState } from './expected/types.js';
+import { works } from './failure.js';
 import { serviceKey } from './names/key.js';
 import type { LiveProblem, LiveState } from './types.js';
 
@@ -25,9 +26,7 @@ export function applicationHealthOf(
 ): ApplicationHealth {
   const { problems, failingInstances = 0, unreadContainers = [], expected } = liveState;
   const failed = problems.flatMap(({ host, container }) =>
-    container === undefined || container.muted || container.running === 'restarted'
-      ? []
-      : `${host}/${container.name}`,
+    container === undefined || container.muted || works(container.state) ? [] : `${host}/${container.name}`,
   );
   return {
     servicesDown: servicesDownIn(problems),

@@ -1,12 +1,13 @@
 /** Decides which failures of containers are news, for a watcher's alerts and for the timeline. Pure. */
-import { type FailureState, type StoredFailure, stateOf } from './failure.js';
+import type { FailureState } from './failure.js';
 
 /** A loop looks like a recovery between its crashes, and the registrar ends its count of them after this time. */
 const OVER_AFTER_MS = 5 * 60_000;
 /** Docker and the registrar give one crash slightly different times. */
 const SAME_CRASH_MS = 2000;
 
-export interface SeenFailure extends StoredFailure {
+export interface SeenFailure {
+  readonly state?: FailureState;
   readonly id?: string;
   readonly name: string;
   readonly endedAt?: number;
@@ -21,7 +22,7 @@ interface Known {
 }
 
 function isNews({ failure: before, leftAt, newsAt }: Known, failure: SeenFailure, now: number): boolean {
-  const [old, state] = [stateOf(before), stateOf(failure)];
+  const [old = 'down', state = 'down'] = [before.state, failure.state];
   const hasCrashedSince = (failure.endedAt ?? 0) > (before.endedAt ?? 0) + SAME_CRASH_MS;
   const isOver = (one: FailureState): boolean =>
     one !== old && now - (leftAt[one] ?? Number.NEGATIVE_INFINITY) >= OVER_AFTER_MS;
@@ -73,7 +74,7 @@ export class FailureHistory {
       const known = named?.failure.id === failure.id ? named : undefined;
       const isNew = known === undefined ? this.#read.has(node) : isNews(known, failure, now);
       if (isNew) news.push(failure);
-      const leftAt = known === undefined ? {} : { ...known.leftAt, [stateOf(known.failure)]: now };
+      const leftAt = known === undefined ? {} : { ...known.leftAt, [known.failure.state ?? 'down']: now };
       after.set(failure.name, { failure, leftAt, newsAt: isNew ? now : known?.newsAt });
     }
     this.#nodes.set(node, after);

@@ -15,8 +15,22 @@ export const FAILURE_STATES = [
 ] as const;
 export type FailureState = (typeof FAILURE_STATES)[number];
 
-/** A failure as a report, a watcher's file or `--json` has it. Earlier releases stored only the flags. */
-export interface StoredFailure {
+/** A container's failure, or else what Docker lists it as. */
+export type Condition = FailureState | 'running' | 'stopped';
+
+/** Returns whether a container does its job. `status`, `expect` and the window all ask this. */
+export const works = (condition: Condition): boolean => condition === 'running' || condition === 'restarted';
+
+/** Returns whether a container still has its process and its network. Every other failure counts as a crash. */
+export const stillRuns = (condition: Condition): condition is 'running' | 'unhealthy' | 'restarted' =>
+  works(condition) || condition === 'unhealthy';
+
+/** Returns whether `docker start` would do anything. */
+export const isStartable = ({ state }: { readonly state: FailureState }): boolean =>
+  state === 'down' || state === 'not-started';
+
+/** A failure as a report or a watcher's file has it. Earlier releases stored only the flags. */
+interface StoredFailure {
   readonly state?: FailureState;
   readonly restarting?: true;
   readonly running?: 'unhealthy' | 'restarted';
@@ -24,23 +38,16 @@ export interface StoredFailure {
   readonly kind?: string;
 }
 
-export function stateOf({ state, restarting, running, notStarted, kind }: StoredFailure): FailureState {
-  if (state !== undefined) return state;
-  if (kind === 'restarted') return kind;
-  return running ?? (restarting ? 'looping' : notStarted ? 'not-started' : 'down');
+/** Gives a stored failure its state, so that nothing else reads the flags. */
+export function withState<T extends StoredFailure>(stored: T): T & { readonly state: FailureState } {
+  const { kind, running, restarting, notStarted } = stored;
+  const ofFlags = running ?? (restarting ? 'looping' : notStarted ? 'not-started' : 'down');
+  return { ...stored, state: stored.state ?? (kind === 'restarted' ? kind : ofFlags) };
 }
 
-/** Returns whether a container still has its process and its network. Every other failure counts as a crash. */
-export const stillRuns = (state: FailureState): state is 'unhealthy' | 'restarted' =>
-  state === 'unhealthy' || state === 'restarted';
-
-/** Returns whether `docker start` would do anything. */
-export const isStartable = (failure: StoredFailure): boolean =>
-  ['down', 'not-started'].includes(stateOf(failure));
-
 /** Returns a state with the flags that `--json` has for it. */
-export const withFlags = (state: FailureState): Pick<StoredFailure, 'state' | 'restarting' | 'running'> => ({
+export const withFlags = (state: FailureState) => ({
   state,
-  ...(state === 'looping' && { restarting: true }),
+  ...(state === 'looping' && { restarting: true as const }),
   ...(stillRuns(state) && { running: state }),
 });

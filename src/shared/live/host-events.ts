@@ -1,7 +1,6 @@
 /** Finds the events of what runs beside the agents: resolvers, registrars and the containers of applications. Pure. */
 import { visibleIn } from '../reading.js';
 import { type Evidence, lastKnown } from './evidence.js';
-import { stateOf } from './failure.js';
 import { FailureHistory, type SeenFailure } from './failure-history.js';
 import { type Companion, FAILED_COMPANION } from './problems.js';
 import { RedeployEvents } from './redeploy-events.js';
@@ -11,11 +10,11 @@ import type { LiveEvent } from './types.js';
 type Draft = Pick<LiveEvent, 'kind' | 'service' | 'container'>;
 
 /** Nothing proves a crash of a labeled container that has only exited, as in a power cut. */
-function eventOf(failure: SeenFailure & Partial<Pick<FailedContainer, 'services'>>): Draft {
-  const { name, kind, services } = failure;
+function eventOf(failure: SeenFailure & Partial<Pick<FailedContainer, 'kind' | 'services'>>): Draft {
+  const { name, kind, state, services } = failure;
   if (services !== undefined && kind !== 'exit')
     return { kind: 'service-crashed', service: services[0] ?? name };
-  return { kind: stateOf(failure) === 'unhealthy' ? 'worker-unhealthy' : 'worker-failed', container: name };
+  return { kind: state === 'unhealthy' ? 'worker-unhealthy' : 'worker-failed', container: name };
 }
 
 /** Compares with the last successful reading, so that neither a failed read nor a new watch hides a change. */

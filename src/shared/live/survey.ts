@@ -10,7 +10,7 @@ import { type FolderFacts, isArchiveName } from '../probes/snapshot-folder.js';
 import type { SnapshotSummary } from '../probes/snapshot-summary.js';
 import { msg } from '../text/index.js';
 import { dnsOutage } from './dns-outage.js';
-import { FAILURE_STATES } from './failure.js';
+import { FAILURE_STATES, withState } from './failure.js';
 import {
   date,
   flag,
@@ -27,7 +27,7 @@ import {
 } from './fields.js';
 import { checkStatus, MAX_NODES, MAX_SERVERS } from './observations.js';
 import { REMEDIES } from './remedies.js';
-import type { CrashedWorker, LiveProblem, LiveProblemCode, ServerSet } from './types.js';
+import type { CrashedContainer, CrashedWorker, LiveProblem, LiveProblemCode, ServerSet } from './types.js';
 
 /** Why an agent fails to start or join, as diagnosed from its log. */
 export type Cause = Pick<LiveProblem, 'message' | 'hint'>;
@@ -43,6 +43,14 @@ const serverSet = schemaOf<ServerSet>()(
     keysUnknown: line.exactOptional(),
   }),
 );
+
+/** Earlier releases stored only the flags. */
+const storedState = {
+  state: z.enum(FAILURE_STATES).exactOptional(),
+  restarting: z.literal(true).exactOptional(),
+  running: z.enum(['unhealthy', 'restarted']).exactOptional(),
+  notStarted: z.literal(true).exactOptional(),
+};
 
 const problem = schemaOf<LiveProblem>()(
   z.object({
@@ -72,13 +80,12 @@ const problem = schemaOf<LiveProblem>()(
         name,
         exitCode: number.exactOptional(),
         endedAt: time.exactOptional(),
-        state: z.enum(FAILURE_STATES).exactOptional(),
-        restarting: z.literal(true).exactOptional(),
-        running: z.enum(['unhealthy', 'restarted']).exactOptional(),
+        ...storedState,
         group: name.exactOptional(),
         muted: z.literal(true).exactOptional(),
         services: names,
       })
+      .transform((stored): CrashedContainer => withState(stored))
       .exactOptional(),
   }),
 );
@@ -264,12 +271,10 @@ const failedContainer = z.object({
   id: name.exactOptional(),
   exitCode: number.exactOptional(),
   image: name.exactOptional(),
-  /** The reports of earlier releases have `restarting` and `notStarted` instead; read it with `stateOf`. */
-  state: z.enum(FAILURE_STATES).exactOptional(),
-  restarting: z.literal(true).exactOptional(),
+  /** Absent if it only cannot be registered. */
+  state: storedState.state,
   /** `exit`: it ended with an error, but nothing proves that it crashed. `restarted`: it runs again after a crash. */
   kind: z.enum(['crash', 'exit', 'unregistered', 'restarted']),
-  notStarted: z.literal(true).exactOptional(),
   message: sentence,
   services: names,
   /** The IDs of its own instances, which the catalog may have between two crashes. */
@@ -281,23 +286,24 @@ const failedContainer = z.object({
 });
 export type FailedContainer = z.output<typeof failedContainer>;
 
-const crashedWorker = schemaOf<CrashedWorker>()(
-  z.object({
+const storedContainer = failedContainer
+  .extend(storedState)
+  .transform((stored): FailedContainer => (stored.kind === 'unregistered' ? stored : withState(stored)));
+
+const crashedWorker = z
+  .object({
     datacenter: name,
     node: name,
     id: name,
     name,
     group: name,
-    state: z.enum(FAILURE_STATES).exactOptional(),
+    ...storedState,
     publishes: z.literal(true).exactOptional(),
     exitCode: number.exactOptional(),
     endedAt: time.exactOptional(),
-    restarting: z.literal(true).exactOptional(),
-    running: z.enum(['unhealthy', 'restarted']).exactOptional(),
     message: sentence.exactOptional(),
-    notStarted: z.literal(true).exactOptional(),
-  }),
-);
+  })
+  .transform((stored): CrashedWorker => withState(stored));
 
 /** A service, or a container with ports that belong to no service. */
 const publicService = z.object({
@@ -354,7 +360,7 @@ const host = z.object({
   data: reading(
     z.object({ isEmpty: flag, nodeId: name.optional(), folder: snapshotFolder.optional() }),
   ).exactOptional(),
-  failedContainers: reading(list(failedContainer, 1000)).optional(),
+  failedContainers: reading(list(storedContainer, 1000)).optional(),
   /** The instances of the containers that run, and when those started. */
   startedInstances: list(
     z.object({ id: name, service: name, at: time, image: name.exactOptional() }),

@@ -174,8 +174,7 @@ export interface CrashedContainer {
   readonly exitCode?: number;
   /** When it crashed, in milliseconds since 1970 by its host's clock; absent if that is unknown. */
   readonly endedAt?: number;
-  /** Absent in what earlier releases have stored; read it with `stateOf`. */
-  readonly state?: FailureState;
+  readonly state: FailureState;
   /** Present if Docker starts it again by itself. */
   readonly restarting?: true;
   /** Present if it runs: it is a worker that fails its HEALTHCHECK, or it has crashed within the last hour. */
@@ -189,15 +188,14 @@ export interface CrashedContainer {
 }
 
 /** A container without a label that has failed. */
-export interface CrashedWorker extends Omit<CrashedContainer, 'services' | 'muted'> {
+export interface CrashedWorker
+  extends Omit<CrashedContainer, 'services' | 'muted' | 'restarting' | 'running'> {
   readonly datacenter: string;
   readonly node: string;
   /** Its Compose project and service, or else its name. */
   readonly group: string;
   /** Absent in the reports of earlier releases. */
   readonly message?: Message;
-  /** Only in the reports of earlier releases. */
-  readonly notStarted?: true;
   /** Present if it publishes a port, unless it was replaced or is an old leftover. */
   readonly publishes?: true;
 }

@@ -51,7 +51,7 @@ it('does not let a host inject markup', () => {
 const critical = problem('check-critical', { datacenter: 'dc1', node: 'node1', service: 'web' }, msg`web`);
 const worker: LiveProblem = {
   ...problem('worker-failed', { datacenter: 'dc1', node: 'node1' }, msg`mail`),
-  container: { id: 'a', name: 'mail', services: [] },
+  container: { id: 'a', name: 'mail', state: 'down', services: [] },
 };
 
 it.each<[string, LiveProblem[]]>([

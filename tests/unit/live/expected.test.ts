@@ -10,6 +10,7 @@ import { headlineOf } from '../../../src/shared/doctor/headline.js';
 import { problemRows } from '../../../src/shared/doctor/overview.js';
 import { type Evidence, PENDING } from '../../../src/shared/live/evidence.js';
 import type { ExpectedContainer, SiteVisit } from '../../../src/shared/live/expected/evidence.js';
+import type { FailureState } from '../../../src/shared/live/failure.js';
 import { Alerts, type ObservedCheck, statusOf } from '../../../src/shared/live/index.js';
 import { servesAgain } from '../../../src/shared/live/rules/expected.js';
 import { gapsOver } from '../../../src/shared/live/rules/index.js';
@@ -74,6 +75,19 @@ const container =
         expected: [{ service: 'web', name: 'web-1', isLabeled, state }],
       }),
     });
+
+const failing =
+  (state: FailureState): Change =>
+  (seen) => {
+    const worker = { datacenter: 'dc1', node: 'node4', id: 'a', name: 'web-1', group: 'web', state };
+    const hosts = [...seen.survey.hosts, hostSurvey('node4', { crashedWorkers: [worker] })];
+    return withSurvey(seen, { hosts });
+  };
+
+const away =
+  (node: string): Change =>
+  (seen) =>
+    withHost(seen, node, { container: complete({ state: 'exited' }) });
 
 const unreadable =
   (node: string): Change =>
@@ -153,6 +167,21 @@ it.each<[string, string, Partial<ExpectedService>, ...Change[]]>([
   ['an unlabeled container', 'up', {}, container('node4', 'running')],
   ['a stopped one', 'down', {}, container('node4', 'stopped')],
   ['an unhealthy one', 'down', {}, container('node4', 'unhealthy')],
+  ['one that loops', 'down', {}, container('node4', 'running'), failing('looping')],
+  ['one without its network', 'down', {}, container('node4', 'running'), failing('cut-off')],
+  ['one that has recovered', 'up', {}, container('node4', 'running'), failing('restarted')],
+  ['one that was started after the survey', 'up', {}, container('node4', 'running'), failing('down')],
+  ['a stopped one during a change', 'down', {}, container('node4', 'stopped'), restart('dc1')],
+  ['a stopped service during a change', 'down', {}, container('node4', 'stopped', true), restart('dc1')],
+  ['a loop during a change', 'down', {}, container('node4', 'running'), restart('dc1'), failing('looping')],
+  [
+    'one that a change stopped with its agent',
+    'excused',
+    {},
+    container('node4', 'stopped'),
+    restart('dc1'),
+    clientIs('left'),
+  ],
   ['one of two', 'degraded', TWO, container('node3', 'running'), container('node4', 'stopped')],
   ['a labeled container that is not registered', 'down', {}, container('node4', 'running', true)],
   [
@@ -180,11 +209,6 @@ it.each<[string, string, Partial<ExpectedService>, ...Change[]]>([
     CODES[state as keyof typeof CODES] ?? [],
   );
 });
-
-const away =
-  (node: string): Change =>
-  (seen) =>
-    withHost(seen, node, { container: complete({ state: 'exited' }) });
 
 it.each<[string, boolean, Partial<ExpectedService> | undefined, ...Change[]]>([
   ['its agent, with expect', true, {}, restart('node2'), away('node2')],

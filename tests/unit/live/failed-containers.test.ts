@@ -57,7 +57,7 @@ it('names the log of a crashed container, and lets no change wait for it', () =>
 
 it.each([
   [{}, 'down', ['start-container', 'container-log', 'containers']],
-  [{ restarting: true }, 'looping', ['container-log', 'containers']],
+  [{ state: 'looping', restarting: true }, 'looping', ['container-log', 'containers']],
 ] as const)(
   'keeps a crashed container with %j as data with the state %s, and offers %j',
   (more, state, kinds) => {
@@ -76,7 +76,7 @@ it.each([
 
 it('advises a start instead of the log if Docker could not start a container', () => {
   const failedContainers = mapReading(CRASH.failedContainers, (all) =>
-    all.map((one) => ({ ...one, notStarted: true as const })),
+    all.map((one) => ({ ...one, state: 'not-started' as const })),
   );
   const { problems } = statusOf(liveStateOf(onHost({ failedContainers })));
   expect(problems.map(({ hint = '' }) => english(hint))).toEqual([
@@ -106,6 +106,25 @@ it('gives doctor a fault and notes', () => {
       service === 'api' ? `${severity} ${code}` : [],
     ),
   ).toEqual(['fault service-crashed', 'note container-crashed', 'note container-unregistered']);
+});
+
+it.each([
+  [{}, 'down'],
+  [{ restarting: true }, 'looping'],
+  [{ notStarted: true }, 'not-started'],
+  [{ running: 'unhealthy' }, 'unhealthy'],
+  [{ state: 'cut-off' }, 'cut-off'],
+])('reads the flags %j of a report as the state %s', (flags, state) => {
+  const report = JSON.parse(storedBy('4c2b636b').text('doctor-report.json'));
+  const worker = { datacenter: 'dc1', node: 'node1', id: 'a', name: 'mail', group: 'mail' };
+  const labeled = { name: 'api', kind: 'crash', message: 'crashed', services: [], instances: [] };
+  Object.assign(report.evidence.survey.hosts[0], {
+    crashedWorkers: [{ ...worker, ...flags }],
+    failedContainers: complete([{ ...labeled, ...flags }], 1),
+  });
+  const [host] = parseReport(JSON.stringify(report), 'report').evidence.survey.hosts;
+  expect(host?.crashedWorkers).toMatchObject([{ ...worker, state }]);
+  expect(host?.failedContainers).toMatchObject({ value: [{ state }] });
 });
 
 it('alerts to a note once, and not as a problem', () => {

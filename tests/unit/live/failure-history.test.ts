@@ -44,7 +44,7 @@ const muted = (seen: Evidence): Evidence => ({
 const WEB = { id: 'a', name: 'web-1', message: msg`crashed`, services: ['web'] };
 const replica = (kind: FailedContainer['kind'], endedAt: number, more: Partial<FailedContainer> = {}) =>
   onHost({ failedContainers: complete([{ ...WEB, kind, endedAt, instances: ['web'], ...more }], 1) });
-const replicaLoops = (endedAt: number) => replica('crash', endedAt, { restarting: true });
+const replicaLoops = (endedAt: number) => replica('crash', endedAt, { state: 'looping' });
 
 /** Returns what is told at each reading, which lasts until it has settled. */
 function told(readings: readonly Evidence[], alerts = new Alerts()): string[] {
@@ -111,7 +111,7 @@ it.each<[string, Evidence[], string, string[]]>([
   ],
   [
     'a second replica',
-    [FINE, dead(1), workers({ endedAt: MINUTE }, { endedAt: 2 * MINUTE })],
+    [FINE, dead(1), workers({ endedAt: MINUTE, state: 'down' }, { endedAt: 2 * MINUTE, state: 'down' })],
     '- began began',
     [FAILED, FAILED],
   ],
@@ -123,13 +123,13 @@ it.each<[string, Evidence[], string, string[]]>([
   ['a crash that is then muted', [FINE, dead(1), muted(dead(1))], '- began withdrawn', [FAILED]],
   [
     'the loop of a labeled replica',
-    [FINE, replicaLoops(1), replica('restarted', 1), replicaLoops(2), FINE],
+    [FINE, replicaLoops(1), replica('restarted', 1, { state: 'restarted' }), replicaLoops(2), FINE],
     '- began - - ended',
     ['service-crashed', RECOVERED],
   ],
   [
     'a replica that Docker restarted at once',
-    [FINE, replica('restarted', 1)],
+    [FINE, replica('restarted', 1, { state: 'restarted' })],
     '- began',
     ['service-crashed'],
   ],
@@ -158,6 +158,13 @@ it('keeps a warning open after a restart of the app', () => {
   expect(before.reported).toMatchObject([{ code: 'worker-failed', severity: 'warning' }]);
   expect(told([dead(1), FINE], new Alerts(before.reported))).toEqual(['-', 'ended']);
   expect(told([dead(2)], new Alerts(before.reported))).toEqual(['began']);
+});
+
+it('reads the flags of a warning that an earlier release has kept', () => {
+  const before = new Alerts();
+  told([FINE, loops(1)], before);
+  const stored = JSON.stringify(before.reported, (key, value) => (key === 'state' ? undefined : value));
+  expect(new Alerts(JSON.parse(stored)).reported).toMatchObject([{ container: { state: 'looping' } }]);
 });
 
 it('offers a valid mute for a worker, and no start while it runs', () => {

@@ -59,7 +59,7 @@ const QUIET = live({});
 const PASSES = live({}, true);
 const CRASHED = mailerCrashed(1000);
 const WORKER_CRASHED = live({
-  crashedWorkers: [{ ...PLACE, ...CRASH, group: 'shop-mailer', endedAt: 1000 }],
+  crashedWorkers: [{ ...PLACE, ...CRASH, group: 'shop-mailer', state: 'down', endedAt: 1000 }],
 });
 
 const container = (more: Partial<ListedContainer>): ListedContainer => ({
@@ -162,8 +162,8 @@ it('names a crashed worker in the title of the status', () => {
   expect(titleOf(WORKER_CRASHED)).toMatch(/: 1 container failed · Consul is healthy$/);
 });
 
-const WORKER = { ...PLACE, ...CRASH, group: 'shop-mailer' };
-const UNHEALTHY = { crashedWorkers: [{ ...WORKER, running: 'unhealthy' as const }] };
+const WORKER = { ...PLACE, ...CRASH, group: 'shop-mailer', state: 'down' } as const;
+const UNHEALTHY = { crashedWorkers: [{ ...WORKER, state: 'unhealthy' as const }] };
 const RECENT = { recentCrash: { endedAt: 1000, exitCode: 1, restarts: 2 } };
 const MUTES_WORKER = [{ code: 'worker-failed', service: 'shop-mailer' }];
 

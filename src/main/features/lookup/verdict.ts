@@ -2,7 +2,6 @@
 import { FULL_OUTPUT, hasResponse, responseHint } from '../../../shared/live/check-response.js';
 import { failureAdvice } from '../../../shared/live/container-advice.js';
 import { PENDING } from '../../../shared/live/evidence.js';
-import { stateOf } from '../../../shared/live/failure.js';
 import {
   instanceKey,
   type LookupNote,
@@ -73,7 +72,7 @@ function causesOf(
   return [
     // Without any instance, a note of the lookup names them.
     ...(registered.length === 0 ? [] : crashes).map(
-      (crash) => msg`${crash.message}. ${failureAdvice(crash.name, stateOf(crash))}`,
+      (crash) => msg`${crash.message}. ${failureAdvice(crash.name, crash.state)}`,
     ),
     ...(responded ? [responseHint(responded) ?? FULL_OUTPUT] : []),
   ];

@@ -1,20 +1,29 @@
 /** Collects what a datacenter has of an expected service, in its catalog and on its hosts. Pure. */
 import { oncePer } from '../../memo.js';
 import { type Gap, visibleIn } from '../../reading.js';
+import { type Message, msg } from '../../text/index.js';
 import type { ExpectedService } from '../../values/expected.js';
 import { matches } from '../../values/mutes.js';
 import { type DatacenterEvidence, type Evidence, isPending } from '../evidence.js';
+import { type Condition, stillRuns, works } from '../failure.js';
 import { isMaintenanceCheck } from '../maintenance.js';
 import { mergedMembers } from '../merge.js';
 import { type Candidate, isInDns } from '../names/verdict.js';
 import { redeploysIn } from '../redeploys.js';
 import { nodesBeingChanged } from '../rules/being-changed.js';
+import type { CrashedWorker } from '../types.js';
 import type { ExpectedContainer } from './evidence.js';
+
+interface JudgedContainer extends Pick<ExpectedContainer, 'isLabeled'> {
+  readonly condition: Condition;
+  /** Says what is wrong with it, if it does not work. */
+  readonly fault: Message;
+}
 
 /** An instance that is not healthy, or a container that should provide one. */
 export interface Lacking {
   readonly node: string;
-  readonly container?: ExpectedContainer & { readonly host: string };
+  readonly container?: JudgedContainer;
   readonly isInMaintenance: boolean;
   readonly isBeingChanged: boolean;
 }
@@ -48,21 +57,36 @@ const hostsByName = oncePer(({ hosts, survey }: Evidence) => ({
   listed: new Map(
     hosts.filter((one) => !one.isOutsideDocker).map(({ name, container }) => [name, container]),
   ),
-  started: new Map(survey.hosts.map(({ host, startedInstances }) => [host, startedInstances])),
+  surveyed: new Map(survey.hosts.map((one) => [one.host, one])),
 }));
+
+/** Docker also lists a container as running between its crashes, and without its network. Otherwise its list is newer than the survey. */
+function judgeContainer(
+  { name, state, isLabeled }: ExpectedContainer,
+  host: string,
+  failures: readonly CrashedWorker[],
+): JudgedContainer {
+  const hidden = failures.find((one) => one.name === name && ['looping', 'cut-off'].includes(one.state));
+  const fault =
+    state === 'unhealthy'
+      ? msg`container ${name} on ${host} fails its HEALTHCHECK`
+      : msg`container ${name} on ${host} is not running`;
+  return { isLabeled, condition: hidden?.state ?? state, fault: hidden?.message ?? fault };
+}
 
 /** Returns what each node of the document shows of a service, apart from the catalog. */
 function nodesOf(evidence: Evidence, { planned }: DatacenterEvidence, service: string) {
-  const { listed, started } = hostsByName(evidence);
+  const { listed, surveyed } = hostsByName(evidence);
   return (planned ?? []).map(({ name: node, host, services: ids = [] }) => {
     const reading = listed.get(host);
+    const { crashedWorkers = [], startedInstances = [] } = surveyed.get(host) ?? {};
     const containers = ((reading && visibleIn(reading))?.expected ?? [])
       .filter((one) => matches(service, one.service))
-      .map((one) => ({ ...one, host }));
+      .map((one) => judgeContainer(one, host, crashedWorkers));
     const providesService =
       containers.some(({ isLabeled }) => isLabeled) ||
       ids.some((id) => matches(service, id)) ||
-      (started.get(host) ?? []).some((one) => matches(service, one.service));
+      startedInstances.some((one) => matches(service, one.service));
     return { node, host, reading, containers, providesService };
   });
 }
@@ -80,11 +104,19 @@ export function tallyOf(
     livingNodes(seen),
   ];
   const nodes = nodesOf(evidence, seen, service);
-  const lackingOn = (node: string, container?: Lacking['container']): Lacking => ({
+  // Gossip notices a stopped agent some seconds after its host does.
+  const hasLivingAgent = (node: string): boolean => {
+    const reading = nodes.find((one) => one.node === node)?.reading;
+    return living.has(node) && ((reading && visibleIn(reading))?.state ?? 'running') === 'running';
+  };
+  // A change stops a container only together with Docker, and so with the agent.
+  const isExcused = (node: string, hasEnded: boolean): boolean =>
+    changed.has(node) && !(hasEnded && hasLivingAgent(node));
+  const lackingOn = (node: string, container?: JudgedContainer): Lacking => ({
     node,
     ...(container && { container }),
     isInMaintenance: paused.has(node),
-    isBeingChanged: changed.has(node),
+    isBeingChanged: isExcused(node, container !== undefined && !stillRuns(container.condition)),
   });
   const isService = tag !== undefined || registered.length > 0 || nodes.some((one) => one.providesService);
   const hasInstance = new Set(registered.map(({ node }) => node));
@@ -102,6 +134,7 @@ export function tallyOf(
       .filter((one) => !isInDns(one))
       .map(({ node, standing }) => ({
         ...lackingOn(node),
+        isBeingChanged: isExcused(node, standing === 'crashed'),
         ...(standing === 'maintenance' && { isInMaintenance: true }),
       }));
     const unregistered = unlisted
@@ -120,7 +153,7 @@ export function tallyOf(
   const workers = nodes.flatMap(({ node, containers }) =>
     containers.map((one) => ({ node, container: one })),
   );
-  const idle = workers.filter(({ container }) => container.state !== 'running');
+  const idle = workers.filter(({ container }) => !works(container.condition));
   return {
     ...common,
     healthy: workers.length - idle.length,

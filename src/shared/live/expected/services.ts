@@ -1,5 +1,6 @@
 /** Judges an expected service by what its datacenters have of it, and adds a shortfall to the verdict on its names. Pure. */
 import type { ExpectedService } from '../../values/expected.js';
+import { works } from '../failure.js';
 import type { NameVerdict } from '../names/types.js';
 import type { Tally } from './instances.js';
 import type { ServiceState } from './types.js';
@@ -66,9 +67,7 @@ export function withShortfall(
     ...(isDownAnyway ? [verdict.tags] : []),
   ];
   const lacking = tallies.flatMap((tally) => (tally.datacenter === datacenter ? tally.lacking : []));
-  const idle = lacking.flatMap(({ container }) =>
-    container && container.state !== 'running' ? container : [],
-  );
+  const idle = lacking.find(({ container }) => container && !works(container.condition))?.container;
   return {
     datacenter,
     service: verdict?.service ?? entry.service,
@@ -84,7 +83,7 @@ export function withShortfall(
       wanted: entry.instances ?? 1,
       healthy,
       nodes: [...new Set(lacking.map(({ node }) => node))],
-      containers: idle.map(({ name, host, state }) => ({ name, host, isUnhealthy: state === 'unhealthy' })),
+      ...(idle && { cause: idle.fault }),
     },
   };
 }

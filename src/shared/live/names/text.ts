@@ -46,14 +46,9 @@ function excuseText(verdict: NameVerdict, several: boolean): Message {
 
 function shortfallText(
   { state, troubled }: NameVerdict,
-  { wanted, healthy, containers: [idle] }: NonNullable<NameVerdict['shortfall']>,
+  { wanted, healthy, cause }: NonNullable<NameVerdict['shortfall']>,
   subject: Text,
 ): Message {
-  const cause =
-    idle &&
-    (idle.isUnhealthy
-      ? msg`container ${idle.name} on ${idle.host} fails its HEALTHCHECK`
-      : msg`container ${idle.name} on ${idle.host} is not running`);
   if (state !== 'down') {
     const count = msg`${subject} is degraded: it has ${healthy} of ${wanted} expected instances`;
     return cause ? msg`${count}; ${cause}` : count;

@@ -1,4 +1,5 @@
 /** The verdict on the names of a service. */
+import type { Message } from '../../text/index.js';
 import type { Mute } from '../../values/mutes.js';
 
 /**
@@ -46,12 +47,8 @@ export interface NameVerdict {
     readonly healthy: number;
     /** The nodes that are known to lack one. */
     readonly nodes: readonly string[];
-    /** The containers that would provide one. Unless it is unhealthy, such a container does not run. */
-    readonly containers: readonly {
-      readonly name: string;
-      readonly host: string;
-      readonly isUnhealthy: boolean;
-    }[];
+    /** What is wrong with a container that would provide one. */
+    readonly cause?: Message;
   };
   /** The exact entries that would accept the reported instances, without their datacenter. */
   readonly mutes: readonly Mute[];

@@ -7,7 +7,7 @@ import { isMuted } from '../../values/muted.js';
 import { isNameMuted, MUTED_STATES, muteText, workerMute } from '../../values/mutes.js';
 import { failureAdvice } from '../container-advice.js';
 import type { Evidence } from '../evidence.js';
-import { stateOf, withFlags } from '../failure.js';
+import { withFlags, works } from '../failure.js';
 import { instancesOfCrash } from '../names/crashes.js';
 import { judgedInstance } from '../names/index.js';
 import type { JudgedInstance } from '../names/types.js';
@@ -28,9 +28,9 @@ function dataOf(
   more: Pick<CrashedContainer, 'services' | 'group'>,
   isAccepted: boolean,
 ): Pick<LiveProblem, 'container'> {
-  const { id, name, exitCode, endedAt } = failure;
+  const { id, name, exitCode, endedAt, state = 'down' } = failure;
   if (id === undefined) return {};
-  const own = { id, name, ...defined({ exitCode, endedAt }), ...withFlags(stateOf(failure)) };
+  const own = { id, name, ...defined({ exitCode, endedAt }), ...withFlags(state) };
   return { container: { ...own, ...more, ...(isAccepted && { muted: true }) } };
 }
 
@@ -38,7 +38,7 @@ function labeledProblems(container: FailedContainer, at: Place, evidence: Eviden
   const { name, kind, message, services } = container;
   const place = { ...at, ...defined({ service: services[0] }) };
   if (kind === 'unregistered') return [problem('container-unregistered', place, message)];
-  const hint = failureAdvice(name, stateOf(container));
+  const hint = failureAdvice(name, container.state);
   const verdicts = instancesOfCrash(container).map(({ service, id }) => ({
     service,
     verdict: judgedInstance(evidence, { ...at, service, id }),
@@ -68,15 +68,20 @@ function labeledProblems(container: FailedContainer, at: Place, evidence: Eviden
 }
 
 function workerProblem(worker: CrashedWorker, place: Place, { mutes }: Evidence): LiveProblem {
-  const { name, group, publishes, message = msg`container ${name} on ${place.host} has crashed` } = worker;
+  const {
+    name,
+    group,
+    state,
+    publishes,
+    message = msg`container ${name} on ${place.host} has crashed`,
+  } = worker;
   const entry = workerMute(group);
   const isAccepted = isMuted(mutes, { ...place, ...entry });
   const data = dataOf(worker, { group, services: [] }, isAccepted);
   if (isAccepted)
     return { ...problem('worker-failed', place, msg`${message}, and the document mutes that`), ...data };
-  const state = stateOf(worker);
   // Somebody calls a published port, as visitors do that of a proxy.
-  const code = publishes && state !== 'restarted' ? 'container-down' : 'worker-failed';
+  const code = publishes && !works(state) ? 'container-down' : 'worker-failed';
   const hint = msg`${failureAdvice(name, state)} ${msg`To accept its failures, add ${muteText(entry)} to mute.`}`;
   return { ...problem(code, place, message, hint), ...data };
 }

@@ -74,7 +74,14 @@ it('counts the services without a healthy instance beside a healthy cluster', ()
 });
 
 describe('crashed containers', () => {
-  const worker = { datacenter: 'dc1', node: 'node1', id: 'a', name: 'shop-worker-1', group: 'shop-worker' };
+  const worker = {
+    datacenter: 'dc1',
+    node: 'node1',
+    id: 'a',
+    name: 'shop-worker-1',
+    group: 'shop-worker',
+    state: 'down',
+  } as const;
   const web: FailedContainer = {
     id: 'b',
     name: 'web',

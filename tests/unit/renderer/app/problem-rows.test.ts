@@ -25,7 +25,7 @@ const of = (code: LiveProblemCode, service?: string): LiveProblem =>
 
 const worker = (name: string, more: Partial<LiveProblem['container']> = {}): LiveProblem => ({
   ...problem('worker-failed', PLACE, { template: name, values: [] }),
-  container: { id: name, name, group: name, services: [], ...more },
+  container: { id: name, name, group: name, state: 'down', services: [], ...more },
 });
 
 const stateWith = (...found: LiveProblem[]) => liveStateOf(withFound(healthy(), found));
@@ -35,7 +35,7 @@ it('orders and colors problems by what they cost the site', () => {
     of('version-unsupported'),
     worker('accepted', { muted: true }),
     of('clock-apart'),
-    worker('recovered', { running: 'restarted' }),
+    worker('recovered', { state: 'restarted' }),
     worker('crashed'),
     of('certificate-expired'),
     of('name-down', 'db'),

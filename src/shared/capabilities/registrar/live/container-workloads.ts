@@ -1,5 +1,5 @@
 /** Turns one container into workloads. Pure. */
-import { type FailureState, withFlags } from '../../../live/failure.js';
+import type { Condition, FailureState } from '../../../live/failure.js';
 import type { PortReach } from '../../../probes/reach.js';
 import { groupName } from '../../../values/group-name.js';
 import type { ContainerService, ListedContainer } from './containers.js';
@@ -36,16 +36,24 @@ export function reachesOf(container: ListedContainer, service?: string): Partial
 /** Returns the instances that a container provides, or would provide if it ran. */
 export const instancesOf = ({ services, defines }: ListedContainer) => defines ?? services;
 
-function listedState({ state, crash }: ListedContainer): FailureState {
+type Judged = Pick<ListedContainer, 'state' | 'crash' | 'unhealthy'>;
+
+function listedState({ state, crash }: Judged): FailureState {
   if (crash?.cause === 'network-lost') return 'cut-off';
   if (crash?.cause === 'start-failed' || crash?.cause === 'not-returned') return 'not-started';
   return state === 'running' || state === 'restarting' ? 'looping' : 'down';
 }
 
+export function conditionOf(listed: Judged): Condition {
+  if (listed.crash !== undefined) return listedState(listed);
+  if (listed.state !== 'running') return 'stopped';
+  return listed.unhealthy ? 'unhealthy' : 'running';
+}
+
 function crashOf(listed: ListedContainer): Crash {
   const { id, name, crash } = listed;
   const state = listedState(listed);
-  return { id, name, ...(crash && state !== 'cut-off' && { exitCode: crash.exitCode }), ...withFlags(state) };
+  return { id, name, ...(crash && state !== 'cut-off' && { exitCode: crash.exitCode }), state };
 }
 
 /** Returns a workload for each service of a container that has crashed, or one for a worker. */

@@ -3,6 +3,7 @@
  * Where they differ, the newer one wins. Pure.
  */
 import { groupBy } from '../../../group-by.js';
+import { stillRuns } from '../../../live/failure.js';
 import type { CrashedContainer, LiveState } from '../../../live/types.js';
 import { oncePer } from '../../../memo.js';
 import type { HostContainers, ListedContainer } from './containers.js';
@@ -36,7 +37,7 @@ export interface SeenContainers extends HostContainers {
 /** Returns the crashes by {@link placeOf}. A container has an entry for each problem and verdict that names it. */
 export const reportedCrashes = oncePer(({ problems, verdicts = [] }: LiveState) => {
   const ofProblems = problems.flatMap(({ datacenter, node = '', container }): ReportedCrash | [] => {
-    if (container === undefined || container.running !== undefined) return [];
+    if (container === undefined || stillRuns(container.state)) return [];
     const { services, ...crash } = container;
     // A worker is reported only with proof. For a service, its verdict has the proof.
     const isProven = container.group !== undefined;

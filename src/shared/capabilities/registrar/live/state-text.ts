@@ -1,5 +1,5 @@
 /** The one short wording of a workload's state. Pure. */
-import { type FailureState, stateOf } from '../../../live/failure.js';
+import type { FailureState } from '../../../live/failure.js';
 import { NO_CHECK } from '../../../live/service-health.js';
 import { type Message, msg } from '../../../text/index.js';
 import type { Workload, WorkloadState } from './workloads.js';
@@ -32,7 +32,7 @@ const CRASH_WORDS: Readonly<Partial<Record<FailureState, Message>>> = {
 };
 
 export function stateText({ state, crash, listed }: Pick<Workload, 'state' | 'crash' | 'listed'>): Message {
-  if (state === 'crashed' && crash !== undefined) return CRASH_WORDS[stateOf(crash)] ?? WORDS.crashed;
+  if (state === 'crashed' && crash !== undefined) return CRASH_WORDS[crash.state] ?? WORDS.crashed;
   if (state === 'stopped' && listed?.state === 'restarting') return msg`Restarting`;
   if (state === 'stopped' && listed?.state === 'paused') return msg`Paused`;
   if (state === 'stopped' && listed?.exitCode !== undefined) return msg`Stopped (code ${listed.exitCode})`;

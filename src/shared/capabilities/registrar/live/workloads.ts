@@ -1,5 +1,7 @@
 /** Decides the state of everything that runs on a node, for the table, the cards, the side panel and `raftyard containers`. Pure. */
+
 import { groupBy } from '../../../group-by.js';
+import { stillRuns } from '../../../live/failure.js';
 import type { LiveProblem, LiveServiceInstance, LiveState } from '../../../live/index.js';
 import type { JudgedInstance } from '../../../live/names/types.js';
 import { instanceHealth, withoutChecks } from '../../../live/service-health.js';
@@ -95,7 +97,7 @@ const redeploysAt = oncePer((problems: LiveState['problems']) =>
 );
 const runningFaultsAt = oncePer((problems: LiveState['problems']) =>
   groupBy(
-    problems.filter(({ container }) => container?.running !== undefined),
+    problems.filter(({ container }) => container !== undefined && stillRuns(container.state)),
     placeOf,
   ),
 );
@@ -194,7 +196,7 @@ function catalogInstances(view: NodeView, crashed: readonly Workload[]): Workloa
   // The catalog has a container that keeps restarting between its crashes.
   const belongsToCrash = (id: string): boolean =>
     crashedNames.has(verdicts.get(id)?.container ?? '') ||
-    (!owners.has(id) && crashed.some(({ instance, crash }) => instance === id && crash?.restarting));
+    (!owners.has(id) && crashed.some(({ instance, crash }) => instance === id && crash?.state === 'looping'));
   return registered
     .filter(({ instance }) => !belongsToCrash(instance.id))
     .map(({ service, instance }): Workload => {
@@ -248,8 +250,8 @@ function containersOutsideCatalog(
 /** Returns the workers that run with a fault, as the live state has them. */
 const unlistedWorkers = ({ runningFaults }: NodeView): Workload[] =>
   runningFaults.flatMap(({ container }): Workload | [] => {
-    if (container?.group === undefined || container.running === undefined) return [];
-    const state = container.muted ? 'muted' : container.running;
+    if (container?.group === undefined || !stillRuns(container.state)) return [];
+    const state = container.muted ? 'muted' : container.state;
     return { name: container.group, isService: false, state, container: container.name };
   });
 
