@@ -2,7 +2,6 @@
 import type { Readable } from 'node:stream';
 import { z } from 'zod';
 import { mayBeWorker } from '../../../shared/desired/workers.js';
-import { stateOf } from '../../../shared/live/failure.js';
 import type { LiveProblem } from '../../../shared/live/types.js';
 import type { HostLink } from '../../engine/observe/link.js';
 import { chunksOf, LineSplitter } from '../../host/docker/stream.js';
@@ -72,7 +71,7 @@ export class FailureAlarm {
   knowOf(problems: readonly LiveProblem[]): void {
     const containers = problems.flatMap(({ container }) => container ?? []);
     this.#expected = new Set(
-      containers.flatMap((one) => (one.muted || stateOf(one) === 'looping' ? one.id : [])),
+      containers.flatMap((one) => (one.muted || one.state === 'looping' ? one.id : [])),
     );
   }
 

@@ -1,9 +1,11 @@
 /** Proposes the services of `expect` from what runs now. Pure. */
 import { groupBy } from '../../../group-by.js';
+import { works } from '../../../live/failure.js';
 import { candidateOf, isInDns } from '../../../live/names/verdict.js';
 import type { LiveService } from '../../../live/types.js';
 import type { ExpectedService } from '../../../values/expected.js';
 import { groupName } from '../../../values/group-name.js';
+import { conditionOf } from './container-workloads.js';
 import type { ListedContainer } from './containers.js';
 
 export interface Proposal {
@@ -14,7 +16,7 @@ export interface Proposal {
 
 type Container = Pick<
   ListedContainer,
-  'name' | 'project' | 'composeService' | 'state' | 'worker' | 'unhealthy'
+  'name' | 'project' | 'composeService' | 'state' | 'worker' | 'unhealthy' | 'crash'
 >;
 
 /** Returns one proposal for each name, which is listed once for each healthy instance. */
@@ -32,7 +34,7 @@ export function runningNow(services: readonly LiveService[], containers: readonl
   // An entry means the service if one has that name.
   const taken = new Set(['consul', ...services.map(({ name }) => name.toLowerCase())]);
   const workers = containers
-    .filter(({ worker, state, unhealthy }) => worker && state === 'running' && !unhealthy)
+    .filter((container) => container.worker && works(conditionOf(container)))
     .map(groupName)
     .filter((name) => !taken.has(name.toLowerCase()));
   return [...counted(instances, false), ...counted(workers, true)];
