@@ -2,7 +2,7 @@
  * The registrar's end of the connection to `redeploy`, which is also its lease. Both ends send lines.
  *
  * The program sends its arguments as JSON, then `renew` every second, `ready PID MACHINE` when asked, and `ended CODE` after the command.
- * The registrar sends `say TEXT`, `warn TEXT`, `ready`, `run tell-pid` and `exit CODE`.
+ * The registrar sends `say TEXT`, `warn TEXT`, `ready`, `run tell-pid`, `log ID`, `remove ID…` and `exit CODE`.
  *
  * Either end may be of an earlier release, because users copy the program. An earlier registrar ignores the words after `ready`, and takes
  * any line after `run` for the command's end. So the program sends `started PID` only after `tell-pid`, which an earlier one ignores.
@@ -87,6 +87,17 @@ export class Caller {
       if (word !== 'started') return value;
       onStart(pidIn(value));
     }
+  }
+
+  async showLog(id: string): Promise<void> {
+    this.#send(`log ${id}`);
+    await this.ready();
+  }
+
+  /** Lets the program stop and remove containers, so that the registrar only ever reads Docker. */
+  async remove(ids: readonly string[]): Promise<void> {
+    this.#send(`remove ${ids.join(' ')}`);
+    await this.ready();
   }
 
   exit(code: number): void {

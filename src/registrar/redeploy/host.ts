@@ -19,7 +19,7 @@ export interface Host extends Sources {
   readonly listeners: Set<(event: ContainerEvent, exit: ContainerExit | undefined) => void>;
   /** See {@link Listeners}. */
   readonly deafPorts: Set<string>;
-  readonly engine: Pick<Engine, 'inspect' | 'listStopped'>;
+  readonly engine: Pick<Engine, 'inspect' | 'list' | 'listStopped'>;
   requestCheck(check: HttpCheck): Promise<CheckResponse>;
   /** Starts a pass. */
   wake(): void;

@@ -1,7 +1,10 @@
 /** Says where to repair a service of which this host has the last healthy instances. Pure. */
+import { isDnsName } from '../../shared/capabilities/registrar/labels/mapping.js';
+import type { InspectedContainer } from '../../shared/capabilities/registrar/labels/types.js';
 import { isClaimId } from '../../shared/values/claims.js';
 import type { CatalogNode } from '../agent.js';
 import { isSameName } from './instances.js';
+import { composeLabel } from './successors.js';
 import { namesIn, type Survey } from './survey.js';
 
 const MOST_GUESSES = 5;
@@ -46,4 +49,27 @@ export const lastInstanceAdvice = (
 ): string[] => [
   `No other host has a healthy instance of ${namesIn(last)}.`,
   ...last.map(({ name }) => whereToRepair(name, sightings.nodesOf(name), otherNodes)),
+];
+
+/** Returns the arguments of `docker compose up` that add as many containers as each service has. */
+function doubling(last: readonly Survey[], running: readonly InspectedContainer[]): string {
+  const scales = new Map<string, number>();
+  for (const { name, instances } of last) {
+    const own = running.filter(({ Id }) => instances.some(({ container }) => container.id === Id));
+    const [service = name] = own.map((container) => composeLabel(container, 'service')).filter(isDnsName);
+    scales.set(service, 2 * own.length);
+  }
+  return [...[...scales].map(([service, count]) => `--scale ${service}=${count}`), ...scales.keys()].join(
+    ' ',
+  );
+}
+
+export const singleHostAdvice = (
+  last: readonly Survey[],
+  running: readonly InspectedContainer[],
+): string[] => [
+  `The cluster has no other host that could serve ${namesIn(last)} meanwhile. You have two choices.`,
+  '1. Start the new container beside the old one, and lose no request. It needs a range of ports, such as 8000-8001:8000, and must not be a database:',
+  `   redeploy --start-first ${last.map(({ name }) => name).join()} docker compose up -d --no-deps --no-recreate ${doubling(last, running)}`,
+  '2. Pass --last to accept an interruption.',
 ];

@@ -76,6 +76,9 @@ export function wasOf(name: string, container: InspectedContainer, options: Mapp
   return !isLeftOut && namesOf(container).includes(name.toLowerCase());
 }
 
+export const passingIn = (survey: Local): Instance[] =>
+  survey.instances.filter((instance) => whyNotPassing(survey, instance) === undefined);
+
 /** Returns the instances that have a failing check at the agent. */
 export const failingIn = ({ agent, instances }: Local): Instance[] =>
   instances.filter((instance) => checksAt(agent, instance)?.every(isPassing) === false);
@@ -160,11 +163,12 @@ function labelFaultsOf({ surveys, view, options, isNew }: Release): Pending[] {
 }
 
 /** Returns why a service has no instance, by the running containers that seem to be meant. */
-function absenceOf(name: string, { view, options }: Release): string {
-  const meant = mapContainers(view.running, options).find((_, index) => {
+function absenceOf(name: string, { view, options, isNew }: Release): string {
+  const named = mapContainers(view.running, options).filter((_, index) => {
     const container = view.running[index];
     return container !== undefined && namesOf(container).includes(name.toLowerCase());
   });
+  const meant = named.find(({ id }) => isNew(id)) ?? named[0];
   if (meant === undefined) return `No running container here has the label SERVICE_NAME=${name}.`;
   return meant.services.length > 0
     ? `The container ${meant.name} provides ${meant.services.map(({ Name }) => Name).join(', ')}, but not ${name}.`

@@ -1,11 +1,13 @@
 /** Lets the command run, verifies what it has left, and tells the user what has changed. */
 
 import { endsNowhere, resolveCheck } from '../follow-redirects.js';
+import { messageOf } from '../http.js';
 import { ADVICE, httpCheckOf } from './check-advice.js';
 import { StartedContainers } from './exits.js';
 import type { Run } from './host.js';
 import type { Instance } from './instances.js';
 import { logLines } from './logs.js';
+import { type Overlap, Undone } from './overlap.js';
 import { Failure, type Reading } from './reader.js';
 import { failingIn } from './release.js';
 import { Stops } from './stops.js';
@@ -73,14 +75,21 @@ function tellPassed({ host, caller }: Run, { surveys }: Outcome): void {
  * @param before the reading at the start of the turn
  * @throws Failure
  */
-export async function replace(run: Run, before: Reading, withdrawal: Withdrawal): Promise<void> {
+export async function replace(
+  run: Run,
+  before: Reading,
+  withdrawal: Withdrawal,
+  overlap?: Overlap,
+): Promise<void> {
   const { host, reader } = run;
   const started = new StartedContainers(host.engine);
   const stops = new Stops(before.surveys.flatMap(({ instances }) => instances));
   host.listeners.add(started.onEvent).add(stops.onEvent);
   try {
     await runCommand(run, withdrawal);
-    const outcome = outcomeOf(run, before, await verify(run, before, started), started);
+    await overlap?.requireNew();
+    const passed = await verify(run, before, started, overlap?.old);
+    const outcome = outcomeOf(run, before, (await overlap?.finish(passed)) ?? passed, started);
     const mistake = mistakenName(outcome);
     if (mistake !== undefined) throw new Failure(mistake);
     tellPassed(run, outcome);
@@ -92,6 +101,8 @@ export async function replace(run: Run, before: Reading, withdrawal: Withdrawal)
     if (!(error instanceof Failure)) throw error;
     const isTimeout = after !== undefined && error instanceof Timeout;
     const { lines } = isTimeout ? await withPathAdvice(run, error, after) : error;
+    const isUndone = await overlap?.undo().catch((cause: unknown) => run.caller.warn(messageOf(cause)));
+    if (isUndone) throw new Undone(...lines);
     const failing = isTimeout ? after.surveys.flatMap(failingIn) : [];
     throw new Failure(...lines, ...logLines(started, run.request.services, host.settings(), failing));
   } finally {

@@ -9,6 +9,7 @@ export interface Request {
   readonly waitMs: number;
   readonly timeoutMs: number;
   readonly last: boolean;
+  readonly startFirst: boolean;
 }
 
 export class UsageError extends Error {}
@@ -33,6 +34,7 @@ function optionsIn(args: readonly string[]) {
         wait: { type: 'string', default: '10' },
         timeout: { type: 'string', default: '120' },
         last: { type: 'boolean', default: false },
+        'start-first': { type: 'boolean', default: false },
       },
     });
   } catch (error) {
@@ -56,5 +58,6 @@ export function parseRequest(args: readonly string[]): Request {
     waitMs: timeOf('wait', values.wait),
     timeoutMs,
     last: values.last,
+    startFirst: values['start-first'],
   };
 }

@@ -6,6 +6,7 @@ import { Caller } from './caller.js';
 import { Hold } from './hold.js';
 import type { Host, Run } from './host.js';
 import { Listeners } from './listeners.js';
+import { Overlap, Undone } from './overlap.js';
 import { awaitOwnHost } from './own-host.js';
 import { BEAT_MS, claimsIn } from './queue.js';
 import { Failure, Reader } from './reader.js';
@@ -84,18 +85,23 @@ async function redeploy(host: Host, caller: Caller, request: Request): Promise<v
     meetNeighbors(run);
     warnOfGaps(run, turn);
     const withdrawal = new Withdrawal(run, turn);
-    const { surveys, view } = turn.reading;
-    const named = surveys.flatMap(({ instances }) => instances);
-    await Promise.all([withdrawal.begin(), run.listeners.remember(named, view.running)]);
+    const overlap = request.startFirst ? new Overlap(run) : undefined;
+    const before = (await overlap?.begin(turn.reading)) ?? turn.reading;
+    const named = before.surveys.flatMap(({ instances }) => instances);
+    await Promise.all([
+      request.startFirst || withdrawal.begin(),
+      run.listeners.remember(named, before.view.running),
+    ]);
     caller.say('Running the command.');
     await caller.ready();
     hasRun = true;
-    await replace(run, turn.reading, withdrawal);
+    await replace(run, before, withdrawal, overlap);
     caller.exit(0);
   } catch (error) {
     if (caller.signal.aborted) return;
     for (const line of error instanceof Failure ? error.lines : [messageOf(error)]) caller.warn(line);
-    caller.warn(hasRun ? 'The redeploy has failed. Nothing was rolled back.' : 'The command was not run.');
+    const aftermath = error instanceof Undone ? 'This host keeps its release.' : 'Nothing was rolled back.';
+    caller.warn(hasRun ? `The redeploy has failed. ${aftermath}` : 'The command was not run.');
     if (!hasRun) return caller.exit(1);
     hold.fail();
     host.wake();

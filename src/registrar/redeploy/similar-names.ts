@@ -29,7 +29,7 @@ const similarTo = (name: string, { view, instances }: Reading): string[] =>
       : `The container ${containerName(container)} provides ${[...new Set(provided)].join(', ')}, but not ${name}.`;
   });
 
-async function stoppedContainers({ host: { engine } }: Run): Promise<InspectedContainer[]> {
+export async function stoppedContainers({ host: { engine } }: Run): Promise<InspectedContainer[]> {
   const listed = await engine.listStopped(MOST_STOPPED);
   return (await Promise.all(listed.map(({ Id }) => engine.inspect(Id)))).flatMap((found) => found ?? []);
 }

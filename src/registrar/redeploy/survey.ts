@@ -61,6 +61,10 @@ export function servingIn({ instances, agent, here }: Survey): Instance[] {
   );
 }
 
+/** Returns whether the catalog has any of this host's instances. */
+export const isListed = (instances: readonly Instance[], surveys: readonly Survey[]): boolean =>
+  surveys.some(({ here }) => here.some(({ Service }) => instances.some((one) => isInstance(one, Service))));
+
 /** Returns the healthy instances on other nodes. One that warns does not count, because DNS may be set to leave it out. */
 export const healthyElsewhere = ({ node, visible }: Pick<Survey, 'node' | 'visible'>): HealthEntry[] =>
   visible.filter(

@@ -1,7 +1,7 @@
 /** Waits until a run may replace this host's instances, and decides which of them leave DNS. */
 import type { Run } from './host.js';
 import { isSameName, isUndecided } from './instances.js';
-import { lastInstanceAdvice, type OtherNodes } from './last-instance.js';
+import { lastInstanceAdvice, type OtherNodes, singleHostAdvice } from './last-instance.js';
 import { Peers } from './peers.js';
 import { BEAT_MS, claimsIn, type Place, Queue } from './queue.js';
 import { Failure, type Reading } from './reader.js';
@@ -52,13 +52,15 @@ async function join(run: Run): Promise<number> {
   });
 }
 
-/** The nodes serve only for advice, so a failed read stops nothing. */
+/** The nodes serve only for advice and to spare a wait, so a failed read stops nothing. */
 async function readOtherNodes({ host }: Run): Promise<OtherNodes> {
   const nodes = await host
     .agent()
     .nodesForDns()
     .catch(() => undefined);
-  return nodes?.filter(({ Node }) => !isSameName(Node, host.settings().node));
+  const others = nodes?.filter(({ Node }) => !isSameName(Node, host.settings().node));
+  // A list without this host's own node was filtered by ACLs.
+  return others?.length === nodes?.length ? undefined : others;
 }
 
 /** Returns a function that says whether a condition has been true, at each call, for at least `ms`. */
@@ -112,18 +114,24 @@ class Wait {
       );
     this.#followQueue(place);
 
-    const last = serving.filter((survey) => healthyElsewhere(survey).length === 0);
+    const leaving = this.run.request.startFirst ? [] : serving;
+    const last = leaving.filter((survey) => healthyElsewhere(survey).length === 0);
     const needsRepair = last.length > 0 && !this.run.request.last;
     const isUnattended = needsRepair && place.turn === undefined;
     const isRepairOverdue = this.#staysUnrepaired(isUnattended);
     const isWorthTelling = this.#staysAlone(isUnattended);
     const isFirst = place.ahead.length === 0;
     if (!isFirst || mayEnterDns || hasFormerClients) return undefined;
-    const protect = serving.filter((survey) => !last.includes(survey));
+    const protect = leaving.filter((survey) => !last.includes(survey));
     if (!needsRepair) return peers.areReliable(protect) ? { reading, protect, last, peers } : undefined;
 
+    if (this.otherNodes?.length === 0) throw new Failure(...singleHostAdvice(last, reading.view.running));
     const advice = lastInstanceAdvice(last, this.run.host.sightings, this.otherNodes);
-    if (isRepairOverdue) throw new Failure(...advice, 'Or pass --last to accept an interruption.');
+    if (isRepairOverdue)
+      throw new Failure(
+        ...advice,
+        'Or see --help for --start-first, or pass --last to accept an interruption.',
+      );
     if (isWorthTelling)
       this.run.blockage.sayOnce(
         'repair',

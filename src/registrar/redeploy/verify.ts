@@ -1,4 +1,5 @@
 /** Waits until the instances that a command has left pass. */
+import type { InspectedContainer } from '../../shared/capabilities/registrar/labels/types.js';
 import type { StartedContainers } from './exits.js';
 import type { Run } from './host.js';
 import { type Instance, subjectOf } from './instances.js';
@@ -6,12 +7,21 @@ import { logLines } from './logs.js';
 import { Failure, type Reading } from './reader.js';
 import { type Pending, pendingIn } from './release.js';
 import { seconds } from './request.js';
+import { isAmong } from './successors.js';
 
 /** The instances have not passed in time. */
 export class Timeout extends Failure {}
 
 const uncheckedIn = ({ surveys }: Reading): Instance[] =>
   surveys.flatMap(({ instances }) => instances.filter(({ service }) => service.Checks.length === 0));
+
+const without = (old: readonly InspectedContainer[], reading: Reading): Reading => ({
+  ...reading,
+  surveys: reading.surveys.map((survey) => ({
+    ...survey,
+    instances: survey.instances.filter(({ container }) => !isAmong(old, container.id)),
+  })),
+});
 
 /** Returns whether the registrar is still inspecting a container that matters to the release. */
 function isChanging({ surveys, view }: Reading, started: StartedContainers): boolean {
@@ -57,18 +67,26 @@ function tellCrashes(
 /**
  * Returns the reading in which the instances pass.
  * @param before the reading at the start of the turn
+ * @param old the containers beside which the command has added others; they are not judged
  * @throws Failure
  */
-export async function verify(run: Run, before: Reading, started: StartedContainers): Promise<Reading> {
+export async function verify(
+  run: Run,
+  before: Reading,
+  started: StartedContainers,
+  old: readonly InspectedContainer[] = [],
+): Promise<Reading> {
   const { host, caller, request, reader, listeners } = run;
   const expected = before.surveys.flatMap(({ name, instances }) => (instances.length > 0 ? name : []));
   const deadline = performance.now() + request.timeoutMs;
   const probation = new Probation(run);
   const isNew = (id: string): boolean => started.has(id);
   caller.say(`Waiting up to ${seconds(request.timeoutMs)} for ${request.services.join(', ')} to pass.`);
-  return await reader.until(caller.signal, request.timeoutMs, (current) => {
+  return await reader.until(caller.signal, request.timeoutMs, (reading) => {
+    const current = without(old, reading);
     const { surveys, view } = current;
-    const release = { surveys, expected, ended: started.ended, isNew, view, options: host.settings() };
+    const ended = started.ended.filter(({ container }) => !isAmong(old, container.Id));
+    const release = { surveys, expected, ended, isNew, view, options: host.settings() };
     const pending = pendingIn(release);
     const instances = surveys.flatMap((survey) => survey.instances);
     if (pending.length === 0)
@@ -76,10 +94,12 @@ export async function verify(run: Run, before: Reading, started: StartedContaine
     const unchecked = uncheckedIn(current);
     const unproven = probation.unproven(unchecked);
     const hasPassed = pending.length === 0 && unproven.length === 0 && !isChanging(current, started);
-    if (hasPassed) return current;
+    if (hasPassed) return reading;
 
     const reasons = pending.map(({ text }) => text);
-    const cannotPass = pending.some(({ isFinal }) => isFinal);
+    // While an old container can go on serving, nothing is gained by giving one that has crashed another chance.
+    const hasFallback = view.running.some(({ Id }) => isAmong(old, Id));
+    const cannotPass = pending.some(({ isFinal, isUrgent }) => isFinal || (isUrgent && hasFallback));
     if (cannotPass) throw new Failure(...reasons);
     tellCrashes(run, pending, started);
 

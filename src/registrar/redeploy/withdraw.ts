@@ -1,9 +1,9 @@
 /** Keeps this host's instances out of DNS, from the start of the turn to the end of the command. */
 import type { Run } from './host.js';
-import { isInstance, isSameName, withoutNumber } from './instances.js';
+import { isSameName, withoutNumber } from './instances.js';
 import { Failure, type Reading } from './reader.js';
 import { seconds } from './request.js';
-import { healthyElsewhere, isNowhere, namesIn, type Survey, tagsOnlyHere } from './survey.js';
+import { healthyElsewhere, isListed, isNowhere, namesIn, type Survey, tagsOnlyHere } from './survey.js';
 import { SYNC_MS, type Turn } from './turn.js';
 
 export function warnOfGaps({ caller, hold }: Run, { reading, protect, last }: Turn): void {
@@ -58,7 +58,7 @@ export class Withdrawal {
         );
       this.#putBack(lost);
       if (endsAt !== undefined) return (now >= endsAt && this.#othersStillAnswer(current)) || undefined;
-      if (!this.#isListedIn(current)) {
+      if (!isListed(hold.withdrawn, current.surveys)) {
         endsAt = now + request.waitMs;
         caller.say(
           `${namesIn(protect)} on ${node} has left DNS. Waiting ${seconds(request.waitMs)} for its clients.`,
@@ -99,13 +99,6 @@ export class Withdrawal {
     const hasNoOther = (name: string): boolean =>
       surveys.some((survey) => isSameName(survey.name, name) && healthyElsewhere(survey).length === 0);
     return this.turn.protect.filter(({ name }) => hasNoOther(name));
-  }
-
-  #isListedIn({ surveys }: Reading): boolean {
-    const { withdrawn } = this.run.hold;
-    return surveys.some(({ here }) =>
-      here.some(({ Service }) => withdrawn.some((instance) => isInstance(instance, Service))),
-    );
   }
 
   /** Puts back the services that are lost elsewhere, and withdraws those that no longer are. */

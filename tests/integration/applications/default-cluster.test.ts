@@ -98,6 +98,24 @@ it('ships a release with redeploy, and loses no request', async () => {
   await expect.poll(pagesOfWeb, SOON).toBe('new\nnew');
 });
 
+it('removes the old container after --start-first, or the new one if it crashes, and keeps the volumes', async () => {
+  const run = (name: string, start: string, options = '') =>
+    `docker run -d --name ${name} --stop-timeout 0 -p 8000-8001:80 -l SERVICE_NAME=shop -l SERVICE_CHECK_HTTP=/ \
+      ${options} -v shop:/www --tmpfs /consul/data --entrypoint sh ${CONSUL} -c '${start}; exec httpd -f -p 80 -h /www'`;
+  const release = (command: string) =>
+    on(CALLER, `/opt/consul/redeploy --start-first --wait 1 shop ${command} 2>&1; echo "code $?"`);
+  const containers = () => on(CALLER, "docker ps -af label=SERVICE_NAME=shop --format '{{.Names}}'");
+  await on(CALLER, run('shop-1', 'echo kept >/www/index.html'));
+  expect(await release(run('shop-2', 'true'))).toMatch(/code 0$/);
+  expect(await containers()).toBe('shop-2');
+  expect(await release(run('shop-3', 'echo last words; exit 3', '-v /cache'))).toMatch(
+    /last words.*code 1$/s,
+  );
+  expect(await containers()).toBe('shop-2');
+  expect(await on(CALLER, 'docker volume ls -qf dangling=true')).toMatch(/^[0-9a-f]{64}$/m);
+  expect(await on(CALLER, 'docker exec shop-2 cat /www/index.html && docker rm -f shop-2')).toContain('kept');
+});
+
 it('fails status while an expected instance is stopped', async () => {
   const healthy = { code: 0, text: expect.stringContaining('1 of 1 service up') };
   operator.set(['expect'], [{ service: 'web', instances: 2 }]);

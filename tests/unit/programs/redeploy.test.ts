@@ -87,6 +87,19 @@ it.each([[[]], [['web']], [['web', '--wait']], [['web', 'missing']], [['docker',
   },
 );
 
+it('shows a log, and stops and removes containers without their volumes, before it is ready', async () => {
+  const docker = `[ "$1" = exec ] || { echo "from $1"; exit; }
+    ${NEXT}; echo log a1; echo remove a1 b2; echo ready; next; echo exit 1`;
+  const { stdout, stderr, calls } = await redeploy(['--start-first', 'web', 'ship'], docker);
+  expect([stdout, stderr]).toEqual(['', 'from logs\n']);
+  expect(calls).toEqual([
+    `${RELAY} --start-first web`,
+    'docker logs --tail 20 -- a1',
+    'docker stop -- a1 b2',
+    'docker rm -- a1 b2',
+  ]);
+});
+
 it('shows its help without Docker', async () => {
   expect(await redeploy(['--help'])).toMatchObject({
     code: 0,

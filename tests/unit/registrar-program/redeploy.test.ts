@@ -79,6 +79,7 @@ describe('the arguments', () => {
       waitMs: 10_000,
       timeoutMs: 120_000,
       last: false,
+      startFirst: false,
     });
     expect(parseRequest(['--wait=0.5', 'web', '--timeout=2m', '--last'])).toMatchObject({
       waitMs: 500,

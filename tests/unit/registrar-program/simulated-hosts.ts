@@ -50,11 +50,13 @@ export interface Call {
   text: string;
   hasRun: boolean;
   code?: number;
+  kill(): void;
 }
 
 export class SimulatedHost {
   entries: HealthEntry[] = [];
   stopped: InspectedContainer[] = [];
+  refusesRemoval = false;
   /** The output of each check. */
   output = 'said';
   /** Plays the web servers that this host asks, also those of other hosts. */
@@ -105,6 +107,7 @@ export class SimulatedHost {
       deafPorts: new Set(),
       engine: {
         inspect: async (id) => [...this.#containers.values(), ...this.stopped].find(({ Id }) => Id === id),
+        list: async () => [...this.#containers.values()].map(({ Id }) => ({ Id })),
         listStopped: async () => this.stopped.map(({ Id }) => ({ Id })),
       },
       requestCheck: (check) => this.respond(check),
@@ -160,12 +163,37 @@ export class SimulatedHost {
     this.#reconcile();
   }
 
+  /** The names of all containers, also of stopped ones. */
+  get names(): string[] {
+    return [...this.#containers.values(), ...this.stopped].map(({ Name }) => Name.slice(1)).sort();
+  }
+
+  stop(name: string): void {
+    const found = this.#containers.get(name);
+    if (found !== undefined) this.stopped.push({ ...found, State: { Running: false } });
+    this.remove(name);
+  }
+
+  start(name: string): void {
+    const found = this.stopped.find(({ Name }) => Name === `/${name}`);
+    this.stopped = this.stopped.filter((one) => one !== found);
+    if (found !== undefined) this.#containers.set(name, { ...found, State: { Running: true } });
+    this.#tell(name, 'start');
+    this.#reconcile();
+  }
+
+  #removeByIds(ids: readonly string[]): void {
+    if (this.refusesRemoval) return;
+    this.stopped = this.stopped.filter(({ Id }) => !ids.includes(Id));
+    for (const [name, { Id }] of this.#containers) if (ids.includes(Id)) this.remove(name);
+  }
+
   /** Plays the program. The process ID of its command is its own plus 1, which the program of release 0db2500a5 does not tell. */
   redeploy(args: string, command: () => unknown = () => undefined, isEarlierProgram = false): Call {
     this.#lastPid += 100;
-    const call: Call = { pid: this.#lastPid, text: '', hasRun: false };
     const [input, output] = [new PassThrough(), new PassThrough()];
-    const tell = (line: string) => input.write(`${line}\n`);
+    const call: Call = { pid: this.#lastPid, text: '', hasRun: false, kill: () => input.end() };
+    const tell = (line: string) => input.writable && input.write(`${line}\n`);
     const lease = setInterval(() => tell('renew'), 1000);
     createInterface({ input: output }).on('line', async (line) => {
       const [word, ...rest] = line.split(' ');
@@ -176,9 +204,10 @@ export class SimulatedHost {
       } else if (word === 'run') {
         call.hasRun = true;
         if (!isEarlierProgram) tell(`started ${call.pid + 1}`);
-        await command();
-        tell('ended 0');
-      } else call.text += `${line}\n`;
+        const [{ status }] = await Promise.allSettled([Promise.resolve().then(command)]);
+        tell(`ended ${status === 'fulfilled' ? 0 : 1}`);
+      } else if (word === 'remove') this.#removeByIds(rest);
+      else call.text += `${line}\n`;
     });
     tell(JSON.stringify(args.split(' ')));
     void serve(this.#host, duplexOf(input, output));

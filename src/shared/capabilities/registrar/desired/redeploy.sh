@@ -13,10 +13,13 @@ when the services pass their health checks here again. Hosts that start together
 
   --wait SECONDS     time for cached DNS answers and running requests (default 10)
   --timeout SECONDS  time for the new instances to pass, or for a command ahead (default 120)
+  --start-first      the command adds containers; the old ones serve until those pass, and are then
+                     removed. It needs no other host, but runs two copies at once: not for a database
   --last             also run the command if no other host has a healthy instance, or the name seems wrong
   --help             show this text
 
-Example: $0 web docker compose up -d --no-deps web
+On several hosts: $0 web docker compose up -d --no-deps web
+On one host:      $0 --start-first web docker compose up -d --no-deps --no-recreate --scale web=2 web
 
 The exit code is 0 if the services pass, 2 for invalid arguments, and otherwise 1.
 TEXT
@@ -131,7 +134,7 @@ pass_signals() {
 become_command() {
   # shellcheck disable=SC2016
   ! type -P setsid >/dev/null || set -- setsid "$BASH" -c 'exec -- "$@"' redeploy "$@"
-  exec -- "$@" {raftyard_from}<&- {raftyard_to}>&- {raftyard_alive}>&- {raftyard_signals}>&-
+  exec -- "$@" {raftyard_from}<&- {raftyard_to}>&- {raftyard_alive}>&-
 }
 
 # A release that has begun must finish, or the old container may stay stopped. So the command and the turn outlast the caller's terminal
@@ -146,12 +149,21 @@ run_command() {
   (
     echo "$BASHPID" >&"$raftyard_signals"
     [ -z "$raftyard_text" ] || tell started "$BASHPID"
+    exec {raftyard_signals}>&-
     become_command "$@"
   )
   local raftyard_code=$?
   exec {raftyard_signals}>&-
   trap - TERM
   tell ended "$raftyard_code"
+}
+
+# Stops and removes containers, but never their volumes. It outlasts this program, because Compose would start a stopped one again.
+remove_containers() {
+  local raftyard_ids
+  read -r -a raftyard_ids <<<"$1"
+  # shellcheck disable=SC2016
+  (become_command "$BASH" -c 'docker stop -- "$@" && docker rm -- "$@"' redeploy "${raftyard_ids[@]}") </dev/null >/dev/null
 }
 
 raftyard_request=() raftyard_services='' raftyard_ran='' raftyard_readers=()
@@ -189,6 +201,8 @@ while read -r -u "$raftyard_from" raftyard_word raftyard_text; do
       raftyard_ran=yes
       run_command "$@"
       ;;
+    log) docker logs --tail 20 -- "$raftyard_text" </dev/null >&2 ;;
+    remove) remove_containers "$raftyard_text" ;;
     exit) finish "$raftyard_text" ;;
     lost) break ;;
     *) warn "$raftyard_word $raftyard_text" ;;

@@ -50,7 +50,11 @@ export interface InspectedContainer {
     readonly NetworkMode?: string | undefined;
     readonly PortBindings?: Readonly<Record<string, readonly PortBinding[] | null>> | null;
     readonly PublishAllPorts?: boolean | undefined;
+    readonly AutoRemove?: boolean | undefined;
   };
+  readonly Mounts?:
+    | readonly { readonly Type?: string; readonly Name?: string; readonly Destination?: string }[]
+    | null;
   readonly NetworkSettings?: {
     readonly Ports?: Readonly<Record<string, readonly PortBinding[] | null>> | null;
     readonly Networks?: Readonly<Record<string, NetworkEndpoint | null>> | null;
