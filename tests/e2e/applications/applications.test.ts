@@ -257,7 +257,7 @@ it('finds a container by its image, and explains redeploy', async ({ page, main 
   await page.getByRole('region', { name: 'Log of sessions on docker01' }).waitFor();
   await onHost('docker rm -f sessions');
   await main.run('redeploy');
-  expect(await page.getByTestId('redeploy-command').textContent()).toContain('/redeploy web docker compose');
+  expect(await page.getByTestId('redeploy-command').textContent()).toContain('/redeploy --start-first web');
   await page.keyboard.press('Escape');
 });
 
