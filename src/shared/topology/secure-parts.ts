@@ -74,8 +74,7 @@ export function writtenSecure(
   );
   if (stated.length === 0) return undefined;
   const isUniform = stated.length === SECURE_PARTS.length && new Set(Object.values(secure)).size === 1;
-  // Releases that read only format 1 need a mapping.
-  if (isUniform && formatOf(document) === 2) return secure.acl;
+  if (isUniform) return secure.acl;
   return Object.fromEntries(stated.map((part) => [part, secure[part]]));
 }
 
@@ -102,7 +101,10 @@ export const secureSetting = custom({
   onChange: ['restart', 'refused'],
   schema: secure.meta({ type: ['boolean', 'object'] }),
   read: (written) => secureFrom(written),
-  write: (parts) => writtenSecure({ raftyard: 1 }, parts),
+  write: (parts) => {
+    const on = SECURE_PARTS.filter((name) => parts[name]);
+    return on.length === 0 ? undefined : Object.fromEntries(on.map((name) => [name, true]));
+  },
   section: 'security',
   description:
     'Encryption and access control, for which Raftyard creates and stores the secrets. All parts are on, except with `bootstrap: classic`; `false` turns them off. To secure a running cluster, write `true`.',

@@ -174,7 +174,7 @@ describe('an edit of secure', () => {
     [two('secure: false\n'), FULLY_SECURED, true],
     [two('secure: false\n'), { tls: true }, { gossip: false, tls: true, acl: false }],
     [two('secure: { acl: false }\n'), { acl: true }, { acl: true }],
-    [one(), FULLY_SECURED, FULLY_SECURED],
+    [one(), FULLY_SECURED, true],
     [one(INIT), { acl: false }, { gossip: true, tls: true }],
     [one(INIT), NOT_SECURED, undefined],
   ])('writes what the format needs (%#)', (text, parts, secure) => {
