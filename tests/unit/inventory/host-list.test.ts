@@ -247,6 +247,16 @@ describe('tables', () => {
     ['a merge of itself', 'a: &a\n  <<: [*a, *a]\n', '70 levels'],
     ['repeated ranges', '10.0.[1:39].[1:250]\n'.repeat(100_000), 'the limit is 100000'],
     [
+      'aliases of a group with a range',
+      `a: &a\n  hosts:\n    h[1:9000]:\n${Array.from({ length: 2000 }, (_, n) => `g${n}: *a\n`).join('')}`,
+      'the limit is 100000',
+    ],
+    [
+      'aliases of a long text',
+      `a:\n  hosts: &a ${'h '.repeat(400_000)}\n${Array.from({ length: 2000 }, (_, n) => `g${n}: { hosts: *a }\n`).join('')}`,
+      'larger than 4 MiB',
+    ],
+    [
       'a host in 201 groups',
       Array.from({ length: 200 }, (_, n) => `[g${n}]\n10.0.0.1\n`).join(''),
       'the limit is 200',

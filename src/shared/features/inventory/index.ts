@@ -21,6 +21,7 @@ import { type Entry, error, type Item, type ListProblem, warning } from './entri
 import { readLines } from './lines.js';
 import { loginKey, Machines } from './machines.js';
 import { DEFAULT_DATACENTER } from './new-document.js';
+import { countInRanges, MAX_IN_RANGES, TOO_MANY_IN_RANGES } from './range-limit.js';
 import { nodeRules } from './rules.js';
 import { isSshConfig, readSshConfig } from './ssh.js';
 import { isStructured, readStructured } from './structured.js';
@@ -52,23 +53,9 @@ export type Present = readonly {
 }[];
 
 const MAX_LINE = 4096;
-const MAX_IN_RANGES = 10 * MAX_HOSTS;
 /** Names and addresses that /etc/hosts has for other purposes than hosts. */
 const NOT_A_HOST =
   /^(localhost\.|broadcasthost$|169\.254\.)|^(0\.0\.0\.0|255\.255\.255\.255|::)$|^(ff0.|fe00|fe80):/i;
-
-/** Counts repeated ranges too, because each is expanded. */
-function hasTooManyInRanges(text: string): boolean {
-  let count = 0;
-  for (const [word] of text.matchAll(/[^\s"',;|]+/g)) {
-    const isOtherVariable = /^(?!\w*host)\w+=/i.test(word);
-    if (isOtherVariable) continue;
-    const words = expandRanges(word, MAX_HOSTS);
-    count += words === 'too-many' ? MAX_HOSTS : words === 'invalid' ? 0 : words.length - 1;
-    if (count > MAX_IN_RANGES) return true;
-  }
-  return false;
-}
 
 function readItems(given: string): Item[] {
   if (given.length > MAX_TEXT) return [error(1, msg`the list is larger than 4 MiB`)];
@@ -86,8 +73,7 @@ function readItems(given: string): Item[] {
     .replace(/[│┃║]/g, '|')
     .replace(/[\u2500-\u257f]/g, '-')
     .replace(/[“”]/g, '"');
-  if (hasTooManyInRanges(text))
-    return [error(1, msg`the ranges have too many addresses: the limit is ${MAX_IN_RANGES}`)];
+  if (countInRanges(text) > MAX_IN_RANGES) return [TOO_MANY_IN_RANGES];
   if (isStructured(text)) return readStructured(text);
   const long = text.split('\n').findIndex((line) => line.length > MAX_LINE);
   if (long >= 0)

@@ -1,12 +1,14 @@
 /** Host lists in JSON or YAML: Ansible inventories, the output of `ansible-inventory --list`, and Terraform outputs. */
-import { type Document, isAlias, type Node, visit } from 'yaml';
+import { type Document, isAlias, isScalar, type Node, visit } from 'yaml';
 import { msg } from '../../text/message.js';
 import { type Fields, fields, list } from '../../topology/lenient.js';
 import { MAX_TOKENS, PARSE_OPTIONS, parseGuarded, TOO_MANY_ELEMENTS } from '../../topology/source.js';
 import { show } from '../../topology/text.js';
+import { MAX_TEXT } from '../../values/index.js';
 import { Inventory, type Variables } from './ansible.js';
 import { error, type Item, lineFinder } from './entries.js';
 import { nestedVariables } from './objects.js';
+import { countInRanges, MAX_IN_RANGES, TOO_MANY_IN_RANGES } from './range-limit.js';
 import { isTerraformOutput, readOutputs } from './terraform.js';
 
 type LineOf = (word: string) => number;
@@ -17,6 +19,7 @@ const MAX_DEPTH = 70;
 
 const EXCEEDED = {
   'too-large': error(1, TOO_MANY_ELEMENTS),
+  'too-long': error(1, msg`with its aliases expanded, the list is larger than 4 MiB`),
   'too-deep': error(
     1,
     msg`the list contains itself, or is nested too deeply: the limit is ${MAX_DEPTH} levels`,
@@ -75,13 +78,18 @@ export function isStructured(text: string): boolean {
 /** Replaces each alias with its value, and returns the limit that this exceeds, if any. The parser's own way takes quadratic time. */
 function expandAliases(document: Document): Item | undefined {
   const anchors = new Map<string, Node>();
-  let count = 0;
+  let [count, characters, inRanges] = [0, 0, 0];
   let exceeded: Item | undefined;
   visit(document, {
     Node(_key, node, path) {
       // The path has a mapping and a pair for each level.
       if (path.length > 2 * MAX_DEPTH) exceeded = EXCEEDED['too-deep'];
       if (++count > MAX_TOKENS) exceeded = EXCEEDED['too-large'];
+      const text = isScalar(node) ? String(node.value) : '';
+      characters += text.length;
+      inRanges += countInRanges(text);
+      if (characters > MAX_TEXT) exceeded = EXCEEDED['too-long'];
+      if (inRanges > MAX_IN_RANGES) exceeded = TOO_MANY_IN_RANGES;
       if (exceeded !== undefined) return visit.BREAK;
       if (isAlias(node)) return anchors.get(node.source);
       if (node.anchor !== undefined) anchors.set(node.anchor, node);
