@@ -2,9 +2,8 @@
 import { app } from 'electron';
 import { twinServices } from '../features/range/ipc/index.js';
 import type { SecretStore } from '../store/secrets/types.js';
-import { setWebClient } from '../store/web.js';
 import { clusterKeyring, openKeyring } from './keyring.js';
-import { systemWebClient } from './web-client.js';
+import { useSystemNetwork } from './web-client.js';
 
 /** Loaded as a file: if one entry point imports the other, the bundler moves modules that both use into the app's, which Node cannot load. */
 const CLI = new URL('cli.js', import.meta.url).href;
@@ -21,7 +20,7 @@ export async function runCommandLine(argv: readonly string[], folder: string): P
   // Electron installs its signal handlers until it is ready; those of the command must come after them.
   await app.whenReady();
   // The fuses disable NODE_EXTRA_CA_CERTS, so a private CA must come from the system.
-  setWebClient(systemWebClient);
+  useSystemNetwork();
   const usesVault =
     argv.some((word) => word.startsWith('--vault')) ||
     Object.entries(process.env).some(

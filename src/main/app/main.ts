@@ -10,6 +10,7 @@ import { documentHandlers, openDocument, readDocument } from '../ipc/documents.j
 import { openGateway } from '../ipc/gateway.js';
 import { OnDemand } from '../ipc/on-demand.js';
 import { Questions, questionHandlers } from '../ipc/questions.js';
+import { waitForDistantPeers } from '../lib/distant-peers.js';
 import { DraftStore, LayoutStore } from '../store/drafts.js';
 import { raftyardHome } from '../store/paths.js';
 import { RecentStore } from '../store/recent.js';
@@ -260,6 +261,7 @@ async function runApp(): Promise<void> {
   // A second instance passes its file to the first one and quits.
   if (!app.requestSingleInstanceLock()) return app.quit();
   setupPages();
+  waitForDistantPeers();
   const onFinder = listenToFinder();
   await app.whenReady();
   start(startArguments.passphraseFile === null ? await openKeyring() : null, onFinder);

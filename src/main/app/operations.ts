@@ -40,12 +40,11 @@ import { upgradeHandlers } from '../operations/upgrade/ipc/index.js';
 import { preparePracticeHosts } from '../range/index.js';
 import { raftyardHome } from '../store/paths.js';
 import type { SettingsStore } from '../store/settings.js';
-import { setWebClient } from '../store/web.js';
 import { ConsulUi, consulUiHandlers } from './consul-ui/index.js';
 import { clusterKeyring } from './keyring.js';
 import type { MainWindow } from './main-window.js';
 import type { Tab } from './tab.js';
-import { systemWebClient } from './web-client.js';
+import { useSystemNetwork } from './web-client.js';
 
 interface OperationsDeps {
   readonly folder: string;
@@ -71,7 +70,7 @@ export type TabOperations = ReturnType<typeof tabOperations>;
 /** Creates the secret store, which is unlocked once for all tabs and background watches. */
 export function setupOperations(deps: OperationsDeps) {
   const { folder, window, settings, questions, learn } = deps;
-  setWebClient(systemWebClient);
+  useSystemNetwork();
   const base = new ClusterOperations({
     prompts: questions.unattended(),
     prepareHosts: preparePracticeHosts,

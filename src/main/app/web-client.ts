@@ -1,11 +1,14 @@
 /** Requests through Chromium's network stack, which uses the system's proxy and certificate store. */
 import type { Readable } from 'node:stream';
 import { net, session } from 'electron';
-import type { WebClient } from '../store/web.js';
+import { setSystemProxy } from '../store/proxy.js';
+import { setWebClient, type WebClient } from '../store/web.js';
 import { type ReceivedHeaders, responseOf } from '../store/web-messages.js';
 
+const webSession = () => session.fromPartition('web-requests', { cache: false });
+
 /** Uses `net.request`, on which `net.fetch` is built: `net.fetch` fails on a manual redirect instead of returning it. */
-export const systemWebClient: WebClient = async (url, { method = 'GET', headers, body, signal }) => {
+const systemWebClient: WebClient = async (url, { method = 'GET', headers, body, signal }) => {
   // Buffer the body: S3 requires Content-Length, which Electron sends only for a body held in memory.
   const bytes = body === undefined ? undefined : Buffer.from(await body.arrayBuffer());
   signal.throwIfAborted();
@@ -13,7 +16,7 @@ export const systemWebClient: WebClient = async (url, { method = 'GET', headers,
     const request = net.request({
       url,
       method,
-      session: session.fromPartition('web-requests', { cache: false }),
+      session: webSession(),
       credentials: 'omit',
       redirect: 'manual',
     });
@@ -48,3 +51,8 @@ export const systemWebClient: WebClient = async (url, { method = 'GET', headers,
     request.end(bytes);
   });
 };
+
+export function useSystemNetwork(): void {
+  setWebClient(systemWebClient);
+  setSystemProxy((address) => webSession().resolveProxy(address));
+}

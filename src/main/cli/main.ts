@@ -1,5 +1,6 @@
 /** Entry point of `bin/raftyard.js`, and of the desktop packages' command. */
 import { msg } from '../../shared/text/index.js';
+import { waitForDistantPeers } from '../lib/distant-peers.js';
 import { EXIT } from './exit.js';
 import { languageOf } from './language.js';
 import { styleIn } from './print/style.js';
@@ -15,6 +16,7 @@ export async function main(
   argv: readonly string[] = process.argv.slice(2),
   adapt = (standard: Services): Services => standard,
 ): Promise<void> {
+  waitForDistantPeers();
   const io = processIo();
   let errors = 0;
   process.on('uncaughtException', (error) => {

@@ -1,21 +1,20 @@
 /** HTTP requests from this computer to buckets and registries. */
-import { parseProxy, proxyVariable } from '../../shared/values/proxy.js';
+import { environmentProxy } from './proxy.js';
 import type { WebRequest } from './web-messages.js';
 
 /** Sends a request without cookies or a cache. A redirect is returned, not followed: it must not receive credentials. */
 export type WebClient = (url: string, request: WebRequest) => Promise<Response>;
 
-/** Uses the HTTP proxy that the environment names for the address. Without one, as with a SOCKS proxy, it connects directly. */
 const nodeClient: WebClient = async (url, request) => {
-  const variable = proxyVariable(url, process.env);
-  const proxy = variable === undefined ? null : parseProxy(process.env[variable] ?? '');
-  if (proxy === null) return await fetch(url, { ...request, body: request.body ?? null, redirect: 'manual' });
+  const proxy = environmentProxy(url);
+  if (proxy === undefined)
+    return await fetch(url, { ...request, body: request.body ?? null, redirect: 'manual' });
   const { throughProxy } = await import('./web-proxy.js');
   return await throughProxy(proxy, url, request).catch((error: Error) => {
     // No `cause`: callers report the innermost one, which would not name the proxy.
     throw request.signal.aborted
       ? request.signal.reason
-      : new Error(`${error.message || String(error)} (${variable}=${proxy.origin})`);
+      : new Error(`${error.message || String(error)} (${proxy.source}=${proxy.origin})`);
   });
 };
 

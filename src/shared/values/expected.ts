@@ -35,8 +35,6 @@ export const isExpected = (
       matches(entry.service, name) && (datacenter === undefined || matches(entry.datacenter, datacenter)),
   );
 
-/** Returns a valid address as it is reported: without its query, which may contain a secret. */
-export function shownAddress(address: string): string {
-  const { origin, pathname } = new URL(address);
-  return pathname === '/' ? origin : `${origin}${pathname}`;
-}
+/** Returns a valid address as it was written, without its query, which may contain a secret. */
+export const shownAddress = (address: string): string =>
+  address.replace(/[?#].*/, '').replace(/^([^/]*\/\/[^/]+)\/$/, '$1');

@@ -7,8 +7,9 @@ import { type AddressInfo, connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { SiteWatch } from '../../../src/main/engine/observe/sites.js';
+import { SiteWatch, visitSites } from '../../../src/main/engine/observe/sites.js';
 import { visitSite } from '../../../src/main/probes/sites/visit.js';
+import { setSystemProxy } from '../../../src/main/store/proxy.js';
 import { stateOfSite } from '../../../src/shared/live/expected/states.js';
 import { complete, type Reading } from '../../../src/shared/reading.js';
 import { english } from '../../../src/shared/text/index.js';
@@ -79,16 +80,30 @@ it('is up if the retry succeeds, waits for no body, and does not report the quer
   expect(await visit(`${address}/a?key=secret`)).toEqual({ url: `${address}/a`, outcome: 'up' });
 });
 
-it('follows five redirects and no more, without cookies', async () => {
-  const requests: IncomingMessage[] = [];
+it('follows five redirects and no more', async () => {
   const address = await served((request, response) => {
-    requests.push(request);
     const left = Number(request.url?.slice(1));
-    response.writeHead(left > 0 ? 302 : 200, { location: `/${left - 1}`, 'set-cookie': 'a=b' }).end();
+    response.writeHead(left > 0 ? 302 : 200, { location: `/${left - 1}` }).end();
   });
   expect(await said(`${address}/5`)).toBe('up');
   expect(await said(`${address}/6`)).toBe('failed it redirects more than 5 times');
-  expect(requests.filter(({ headers }) => headers.cookie ?? headers.authorization)).toEqual([]);
+});
+
+it('keeps a cookie within one visit, and no longer', async () => {
+  const cookies: unknown[] = [];
+  const address = await served(({ headers }, response) => {
+    cookies.push(headers.cookie);
+    response.writeHead(headers.cookie ? 200 : 302, { location: '/', 'set-cookie': 'a=b; HttpOnly' }).end();
+  });
+  expect([await said(address), await said(address)]).toEqual(['up', 'up']);
+  expect(cookies).toEqual([undefined, 'a=b', undefined, 'a=b']);
+});
+
+it('ends at once after a switch of protocols', async () => {
+  const address = await served(({ socket }) =>
+    socket.write('HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n'),
+  );
+  expect(await said(address, 600_000)).toBe('silent HOST closes the connection without a response');
 });
 
 it('follows a redirect to a path in plain UTF-8, among large headers and lines without CR', async () => {
@@ -124,7 +139,7 @@ it('names each kind of silence', async () => {
 describe('certificates', () => {
   it('verifies them, and trusts NODE_EXTRA_CA_CERTS', async () => {
     const address = `https://127.0.0.1:${await servedSecurely()}`;
-    expect(await said(address)).toMatch(/^failed the certificate of HOST is not trusted/);
+    expect(await said(address)).toMatch(/^failed the certificate of HOST is not trusted: .* full chain/);
     vi.stubEnv('NODE_EXTRA_CA_CERTS', caFile);
     expect(await said(address)).toBe('up');
     expect(await said(`https://127.0.0.1:${await servedSecurely({ days: [-9, -1] })}`)).toBe(
@@ -187,7 +202,76 @@ describe('through a proxy', () => {
     const closed = createServer();
     vi.stubEnv('HTTPS_PROXY', `127.0.0.1:${await listening(closed)}`);
     await once(closed.close(), 'close');
-    expect(await said('https://shop.test')).toBe('barred the proxy http://HOST cannot be reached');
+    expect(await said('https://shop.test')).toBe('barred the proxy http://HOST does not respond');
+  });
+
+  it.each(['http', 'https'])('does not blame an %s site for a silent proxy', async (scheme) => {
+    const silent = createServer(() => undefined).on('connect', (_, socket) =>
+      socket.resume().on('end', () => socket.end()),
+    );
+    vi.stubEnv(`${scheme.toUpperCase()}_PROXY`, `localhost:${await listening(silent)}`);
+    expect(await said(`${scheme}://shop.test`, 200)).toMatch(
+      /^barred the proxy http:\/\/localhost:\d+ does not respond$/,
+    );
+  });
+
+  it('blames the site for silence in an open tunnel', async () => {
+    await proxyTo(await listening(createServer().on('clientError', () => undefined)));
+    expect(await said('https://shop.test', 3000)).toBe('silent shop.test does not respond within 3 seconds');
+  });
+
+  it('does not bypass a SOCKS proxy', async () => {
+    vi.stubEnv('HTTPS_PROXY', 'socks5://127.0.0.1:1');
+    expect(await said('https://shop.test')).toBe('barred HTTPS_PROXY does not name an HTTP proxy');
+  });
+
+  it("uses the system's first usable proxy, unless a variable names one", async () => {
+    onTestFinished(() => setSystemProxy(async () => 'DIRECT'));
+    const proxy = new URL(await served((_, response) => response.end())).host;
+    setSystemProxy(async () => `SOCKS5 127.0.0.1:1; PROXY ${proxy}; DIRECT`);
+    expect(await said('http://shop.test')).toBe('up');
+    setSystemProxy(async () => 'SOCKS5 127.0.0.1:1');
+    expect(await said('http://shop.test')).toBe(
+      "barred the system's proxy uses SOCKS, which is not supported",
+    );
+    vi.stubEnv('HTTP_PROXY', proxy);
+    expect(await said('http://shop.test')).toBe('up');
+  });
+
+  it('verifies an IP address in the tunnel against its own name', async () => {
+    await proxyTo(await servedSecurely());
+    expect(await said('https://203.0.113.9')).toBe(
+      'failed the certificate of 203.0.113.9 is for another name',
+    );
+  });
+
+  it.each([
+    ['shop.test', 'www.shop.test', 200, 'up'],
+    [
+      'www.shop.test',
+      'shop.test',
+      500,
+      'failed it redirects to http://shop.test/next, which responds with status 500',
+    ],
+    ['shop.test', 'login.shop.test', 200, 'barred it redirects to another site, login.shop.test'],
+    ['商店.test', 'xn--wgv71a.test', 503, 'barred it redirects to another site, 日本.test'],
+  ])('judges a move from %s to %s, which responds with %d', async (from, to, status, words) => {
+    const cookies: unknown[] = [];
+    await proxyTo(0, 200, ({ headers }, response) => {
+      cookies.push(headers.cookie);
+      const redirect = { location: `http://${to}/next`, 'set-cookie': 'a=b' };
+      response.writeHead(headers.host === to ? status : 302, redirect).end();
+    });
+    expect(await said(`http://${from}`)).toBe(words);
+    expect(cookies.filter(Boolean)).toEqual([]);
+  });
+
+  it('shows an address as it was written', async () => {
+    await proxyTo(0, 200, (_, response) => response.end());
+    expect(await visit('http://商店.test/商品?key=1')).toEqual({
+      url: 'http://商店.test/商品',
+      outcome: 'up',
+    });
   });
 
   it('lets no site redirect to this computer', async () => {
@@ -199,6 +283,11 @@ describe('through a proxy', () => {
   });
 });
 
+function evidenceWith(login: Reading<true>) {
+  const seen = healthy();
+  return { ...seen, hosts: seen.hosts.map((host) => ({ ...host, login })) };
+}
+
 it('is reported by a watcher at its second failure in a row, and followed only while it is expected', async () => {
   // Each failure takes two requests.
   const statuses = [200, 500, 500, 200, 500, 500, 500, 500, 200];
@@ -206,6 +295,8 @@ it('is reported by a watcher at its second failure in a row, and followed only w
   const seen: unknown[] = [];
   const watch: SiteWatch = new SiteWatch(NEVER, () => seen.push(watch.visits[0]?.outcome), 50);
   onTestFinished(() => watch.follow([]));
+  watch.noteContact(evidenceWith(complete(true)));
+  seen.length = 0;
   await watch.follow([address, { service: 'web' }]);
   expect(seen).toEqual(['up']);
   await expect.poll(() => seen.length, { timeout: 20_000 }).toBeGreaterThan(5);
@@ -219,9 +310,9 @@ it('is asked anew when this computer reaches a host again, so that its earlier s
   const address = await served((request, response) => (isOnline ? response.end() : request.socket.destroy()));
   const watch = new SiteWatch(NEVER);
   onTestFinished(() => watch.follow([]));
+  watch.noteContact(evidenceWith(complete(true)));
   const stateWith = async (login: Reading<true>) => {
-    const seen = healthy();
-    const evidence = { ...seen, hosts: seen.hosts.map((host) => ({ ...host, login })) };
+    const evidence = evidenceWith(login);
     watch.noteContact(evidence);
     await watch.follow([address]);
     return watch.visits.map((one) => stateOfSite(one, evidence));
@@ -229,4 +320,22 @@ it('is asked anew when this computer reaches a host again, so that its earlier s
   expect(await stateWith(failed('no route'))).toEqual(['unknown']);
   isOnline = true;
   expect(await stateWith(complete(true))).toEqual(['up']);
+});
+
+it.each(['127.0.0.1', 'localhost'])('requests nothing at %s before a login to a host', async (host) => {
+  const local = vi.fn<RequestListener>((_, response) => response.end());
+  const address = (await served(local)).replace('127.0.0.1', host);
+  const [trusted, refused] = [evidenceWith(complete(true)), evidenceWith(failed('unknown key'))];
+  const watch = new SiteWatch(NEVER);
+  onTestFinished(() => watch.follow([]));
+  watch.noteContact(refused);
+  await watch.follow([address]);
+  const visits = [...watch.visits, ...(await visitSites([address], NEVER, async () => refused))];
+  expect(visits.map((one) => stateOfSite(one, refused))).toEqual(['unknown', 'unknown']);
+  expect(local).not.toHaveBeenCalled();
+
+  watch.noteContact(trusted);
+  await watch.follow([address]);
+  const later = [...watch.visits, ...(await visitSites([address], NEVER, async () => trusted))];
+  expect(later.map(({ outcome }) => outcome)).toEqual(['up', 'up']);
 });

@@ -127,6 +127,14 @@ describe('a proxy in the environment', () => {
     expect(await bucketAt(`http://consul.test:${port}`).put(archive)).toContain(NAME);
   });
 
+  it('is not bypassed if it cannot be used', async () => {
+    setVariables({ HTTPS_PROXY: 'socks5://127.0.0.1:1' });
+    const request = { headers: new Headers(), signal: new AbortController().signal };
+    await expect(webRequest('https://consul.test/', request)).rejects.toThrow(
+      'HTTPS_PROXY does not name an HTTP proxy',
+    );
+  });
+
   it('gets only a tunnel for HTTPS, and is named without its login if that fails', async () => {
     const port = await storage();
     const proxy = await forwardProxy(port);

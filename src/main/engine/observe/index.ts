@@ -114,9 +114,15 @@ export async function observe(
       }),
       ...[...containerReaders(observer, round.containers).values()].map((read) => read(signal)),
     ]);
+    const afterLogins = async (): Promise<Evidence> => {
+      await Promise.any(
+        [...observer.links.values()].map((link) => link.use(signal, async () => undefined)),
+      ).catch(() => undefined);
+      return observer.evidence;
+    };
     const [survey, sites] = await Promise.all([
       readSurvey({ ...round, ready }),
-      visitSites(options.visitsSites ? access.topology.expect : [], signal),
+      visitSites(options.visitsSites ? access.topology.expect : [], signal, afterLogins),
       ready,
     ]);
     await renewAfterLostHosts(round);

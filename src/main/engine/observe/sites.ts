@@ -1,7 +1,7 @@
 /** Requests the expected addresses: once for `status` and `doctor`, and again and again for a watcher. */
 import type { Evidence } from '../../../shared/live/evidence.js';
 import type { SiteVisit } from '../../../shared/live/expected/evidence.js';
-import { reachesNoHost } from '../../../shared/live/expected/states.js';
+import { isTrusted, reachesNoHost } from '../../../shared/live/expected/states.js';
 import { type Expectation, expectedAddresses, shownAddress } from '../../../shared/values/expected.js';
 import { pause } from '../../lib/wait.js';
 
@@ -9,14 +9,24 @@ const EVERY_MS = 30_000;
 
 type Expectations = readonly Expectation[] | undefined;
 
-async function visit(address: string, signal: AbortSignal): Promise<SiteVisit> {
+async function visit(address: string, signal: AbortSignal, isOnlyPublic: boolean): Promise<SiteVisit> {
   const { visitSite } = await import('../../probes/sites/visit.js');
-  return await visitSite(address, signal);
+  return await visitSite(address, signal, { isOnlyPublic });
 }
 
-/** @throws RaftyardError cancelled */
-export const visitSites = (expect: Expectations, signal: AbortSignal): Promise<SiteVisit[]> =>
-  Promise.all(expectedAddresses(expect).map((address) => visit(address, signal)));
+/** Public addresses do not wait for the logins. @throws RaftyardError cancelled */
+export const visitSites = (
+  expect: Expectations,
+  signal: AbortSignal,
+  afterLogins: () => Promise<Evidence>,
+): Promise<SiteVisit[]> =>
+  Promise.all(
+    expectedAddresses(expect).map(async (address) => {
+      const first = await visit(address, signal, true);
+      const mayRequest = first.outcome === 'withheld' && isTrusted(await afterLogins());
+      return mayRequest ? await visit(address, signal, false) : first;
+    }),
+  );
 
 export const pendingVisit = (address: string): SiteVisit => ({
   url: shownAddress(address),
@@ -33,6 +43,7 @@ interface Followed {
 export class SiteWatch {
   readonly #followed = new Map<string, Followed>();
   #isCutOff = false;
+  #isTrusted = false;
 
   /** @param signal ends all requests */
   constructor(
@@ -57,11 +68,13 @@ export class SiteWatch {
     await Promise.all([...this.#followed.values()].map(({ first }) => first));
   }
 
-  /** Asks each address anew when this computer reaches a host again. Its earlier silence would otherwise count as an outage. */
+  /** Asks each address anew after the first login, and when this computer reaches a host again: its earlier silence was no outage. */
   noteContact(evidence: Evidence): void {
-    const wasCutOff = this.#isCutOff;
+    const [wasCutOff, wasTrusted] = [this.#isCutOff, this.#isTrusted];
     this.#isCutOff = reachesNoHost(evidence);
-    if (!wasCutOff || this.#isCutOff) return;
+    this.#isTrusted ||= isTrusted(evidence);
+    const isBackOnline = wasCutOff && !this.#isCutOff;
+    if (!isBackOnline && this.#isTrusted === wasTrusted) return;
     for (const address of this.#followed.keys()) this.#start(address);
     this.onVisit();
   }
@@ -80,7 +93,7 @@ export class SiteWatch {
     const signal = AbortSignal.any([this.signal, followed.ending.signal]);
     for (let wasUp = false; !signal.aborted;) {
       const began = performance.now();
-      const latest = await visit(address, signal);
+      const latest = await visit(address, signal, !this.#isTrusted);
       signal.throwIfAborted();
       const isFirstFailure = wasUp && latest.outcome !== 'up';
       wasUp = latest.outcome === 'up';

@@ -1,7 +1,7 @@
 /** HTTP to the one address of a document. It is the only code that adds that address's secrets to a request. */
 
-import { Agent as HttpAgent, type IncomingMessage } from 'node:http';
-import { type AgentOptions, Agent as HttpsAgent } from 'node:https';
+import type { Agent as HttpAgent, IncomingMessage } from 'node:http';
+import type { AgentOptions } from 'node:https';
 import type { Readable } from 'node:stream';
 import { hostsNeeded } from '../../../shared/availability.js';
 import { RaftyardError } from '../../../shared/errors.js';
@@ -10,7 +10,8 @@ import type { Connection, SecretKey } from '../../../shared/topology/connection.
 import { sshSettings } from '../../../shared/topology/read.js';
 import type { Host } from '../../../shared/topology/types.js';
 import { locationIn, REDIRECTS } from '../../../shared/values/redirects.js';
-import type { TunnelAgent } from '../../store/tunnel-agent.js';
+import { basicHeader, ProxyError, type WebProxy } from '../../store/proxy.js';
+import type { agentFor } from '../../store/web-agent.js';
 import { answerLost, readBody, sendHttp } from '../ssh/agent.js';
 import type { HostConnection, HttpRequest, HttpResponse } from '../types.js';
 import type { Credential } from './credential.js';
@@ -34,17 +35,8 @@ export interface AddressRoute {
   readonly url: string;
   readonly tls: AgentOptions;
   readonly secrets: Partial<Record<SecretKey, Credential>>;
-  /** `login` comes from the proxy's variable. `Tunnel` is absent for a plain HTTP address, whose requests the proxy forwards itself. */
-  readonly proxy:
-    | { readonly origin: string; readonly login?: string; readonly Tunnel: typeof TunnelAgent | undefined }
-    | undefined;
+  readonly proxy: WebProxy | undefined;
 }
-
-/** Like Consul's CLI, this takes a login without a colon for a user without a password. */
-const basicHeader = (name: string, login: string | undefined): Record<string, string> =>
-  login === undefined
-    ? {}
-    : { [name]: `Basic ${Buffer.from(login.includes(':') ? login : `${login}:`).toString('base64')}` };
 
 const unavailable = (): Promise<never> => Promise.reject(hostsNeeded());
 
@@ -63,23 +55,18 @@ export class AddressConnection implements HostConnection {
   readonly forward = unavailable;
   readonly #route: AddressRoute;
   readonly #pools: Readonly<Record<keyof typeof SOCKETS, HttpAgent>>;
-  #proxyHeaders: Record<string, string> = {};
+  /** With the current login of `proxyAuth`. */
+  readonly #proxy: WebProxy | undefined;
   #isClosed = false;
   #markClosed = (): void => undefined;
 
-  constructor(route: AddressRoute) {
+  constructor(route: AddressRoute, newAgent: typeof agentFor) {
     const { url, tls, proxy } = route;
     this.host = addressHost({ address: url });
     this.#route = route;
-    const refusal = (status: number): Error =>
-      status === 407 ? this.#proxyRefused() : new Error(`HTTP ${status}`);
-    const pool = (maxSockets: number, keepAlive: boolean): HttpAgent => {
-      // Explicit, so that NODE_TLS_REJECT_UNAUTHORIZED has no effect.
-      const options = { ...tls, rejectUnauthorized: true, maxSockets, keepAlive };
-      if (proxy?.Tunnel !== undefined)
-        return new proxy.Tunnel(proxy.origin, () => ({ ...this.#proxyHeaders }), options, refusal);
-      return (proxy?.origin ?? url).startsWith('https:') ? new HttpsAgent(options) : new HttpAgent(options);
-    };
+    this.#proxy = proxy && { ...proxy };
+    const pool = (maxSockets: number, keepAlive: boolean): HttpAgent =>
+      newAgent(new URL(url), this.#proxy, { ...tls, maxSockets, keepAlive });
     this.#pools = {
       agent: pool(SOCKETS.agent, true),
       queries: pool(SOCKETS.queries, true),
@@ -126,21 +113,18 @@ export class AddressConnection implements HostConnection {
     if (PARENT_SEGMENT.test(request.path))
       throw new RaftyardError('consul-api', msg`a name that contains “..” as a folder cannot be requested`);
     const { url, proxy, secrets } = this.#route;
-    const { host, origin, pathname } = new URL(url);
+    const peer = new URL(url);
     const token = request.anonymous === true ? undefined : await secrets.token?.get();
-    this.#proxyHeaders = basicHeader('proxy-authorization', (await secrets.proxyAuth?.get()) ?? proxy?.login);
-    const forwarded = proxy !== undefined && proxy.Tunnel === undefined;
-    const peer = new URL(forwarded ? proxy.origin : url);
+    if (this.#proxy && secrets.proxyAuth) this.#proxy.login = await secrets.proxyAuth.get();
     const addressed: HttpRequest = {
       ...request,
       port: Number(peer.port) || (peer.protocol === 'https:' ? 443 : 80),
-      path: `${forwarded ? origin : ''}${pathname.replace(/\/$/, '')}${request.path}`,
+      path: `${peer.pathname.replace(/\/$/, '')}${request.path}`,
       headers: {
         ...request.headers,
-        host,
+        host: peer.host,
         ...(token === undefined ? {} : { 'x-consul-token': token }),
         ...basicHeader('authorization', await secrets.basicAuth?.get()),
-        ...(forwarded ? this.#proxyHeaders : {}),
       },
     };
     // The only POST asks for the token's permissions.
@@ -150,6 +134,8 @@ export class AddressConnection implements HostConnection {
       if (this.#isClosed) throw answerLost(this.host.name, undefined);
       const response = await sendHttp(pool, this.host.name, addressed, body, peer).catch((error: unknown) => {
         if (left > 0 && wasClosed(error)) return null;
+        const cause = error instanceof Error ? error.cause : undefined;
+        if (cause instanceof ProxyError && cause.status === 407) throw this.#proxyRefused();
         throw unreachable(url, error, proxy?.origin);
       });
       if (response === null) {
@@ -159,7 +145,7 @@ export class AddressConnection implements HostConnection {
       }
       const status = response.statusCode ?? 0;
       secrets.basicAuth?.onVerdict(status !== 401 || response.headers['www-authenticate'] === undefined);
-      if (status === 407 && forwarded) {
+      if (status === 407 && proxy !== undefined && peer.protocol === 'http:') {
         response.destroy();
         throw this.#proxyRefused();
       }

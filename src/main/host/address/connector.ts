@@ -9,9 +9,10 @@ import {
   isPlainHttp,
   SECRET_KEYS,
 } from '../../../shared/topology/connection.js';
-import { isNeverProxied, parseProxy, proxyVariable } from '../../../shared/values/proxy.js';
+import { isNeverProxied } from '../../../shared/values/proxy.js';
 import { addLines, textOf } from '../../store/lines.js';
 import { raftyardHome } from '../../store/paths.js';
+import { environmentProxy, namedProxy, type WebProxy } from '../../store/proxy.js';
 import { expandHome, readsThisComputer, sourceOf } from '../ssh/references.js';
 import type { ConnectorOptions, HostConnector, HostLease } from '../types.js';
 import { AddressConnection, type AddressRoute } from './connection.js';
@@ -19,15 +20,9 @@ import { Credential } from './credential.js';
 import { readCas, readPem, tlsOptions } from './tls.js';
 
 /** Returns the proxy that a connection uses; undefined if it is direct. @throws RaftyardError usage */
-function proxyOf({ address, proxy }: Connection) {
+function proxyOf({ address, proxy }: Connection): WebProxy | undefined {
   if (proxy === undefined || isNeverProxied(address)) return undefined;
-  const source = proxy === ENVIRONMENT ? proxyVariable(address, process.env) : 'proxy';
-  if (source === undefined) return undefined;
-  const parsed = parseProxy(proxy === ENVIRONMENT ? (process.env[source] ?? '') : proxy);
-  if (parsed !== null) return { ...parsed, source };
-  throw new RaftyardError('usage', msg`${source} does not name an HTTP proxy`, {
-    hint: msg`Use the form http://[USER:PASSWORD@]HOST:PORT, and percent-encode special characters. SOCKS is not supported.`,
-  });
+  return proxy === ENVIRONMENT ? environmentProxy(address) : namedProxy('proxy', proxy);
 }
 
 const hostnameOf = (url: string): string => new URL(url).hostname.replace(/^\[|\]$/g, '');
@@ -77,18 +72,11 @@ export class AddressConnector implements HostConnector {
     const key = digestOf([recipient, ...Object.values(files)].join());
     const known = this.#connections.get(key);
     if (known !== undefined) return known;
-    const isHttps = url.startsWith('https:');
     // With a plain HTTP address, only the proxy can use TLS.
-    const peer = isHttps ? url : (proxy?.origin ?? url);
-    const connection = new AddressConnection({
-      url,
-      secrets,
-      tls: peer.startsWith('https:') ? tlsOptions(files, serverName ?? hostnameOf(peer)) : {},
-      proxy: proxy && {
-        ...proxy,
-        Tunnel: isHttps ? (await import('../../store/tunnel-agent.js')).TunnelAgent : undefined,
-      },
-    });
+    const peer = url.startsWith('https:') ? url : (proxy?.origin ?? url);
+    const tls = peer.startsWith('https:') ? tlsOptions(files, serverName ?? hostnameOf(peer)) : {};
+    const { agentFor } = await import('../../store/web-agent.js');
+    const connection = new AddressConnection({ url, secrets, tls, proxy }, agentFor);
     this.#connections.set(key, connection);
     return connection;
   }
@@ -107,7 +95,7 @@ export class AddressConnector implements HostConnector {
   async #consent(
     recipient: string,
     credentials: readonly Credential[],
-    proxy: ReturnType<typeof proxyOf>,
+    proxy: WebProxy | undefined,
   ): Promise<void> {
     const {
       address: url,

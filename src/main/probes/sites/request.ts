@@ -1,29 +1,25 @@
 /** One GET from this computer, of which only the head of the response is read. */
+import { lookup } from 'node:dns';
 import { readFileSync } from 'node:fs';
-import { type ClientRequest, request as httpRequest } from 'node:http';
-import { Agent, request as httpsRequest } from 'node:https';
+import { request as httpRequest } from 'node:http';
+import type { LookupFunction } from 'node:net';
 import tls, { TLSSocket } from 'node:tls';
-import { parseProxy, proxyVariable } from '../../../shared/values/proxy.js';
+import { isGlobalAddress, isIpAddress } from '../../../shared/values/address.js';
 import { locationIn, TOLERANT_PARSER } from '../../../shared/values/redirects.js';
 import { systemCas } from '../../host/address/tls.js';
-import { proxyHeaders, TunnelAgent } from '../../store/tunnel-agent.js';
+import { ProxyError, proxyFor } from '../../store/proxy.js';
+import { agentFor, responseTo } from '../../store/web-agent.js';
 
 export interface Head {
   readonly status: number;
   readonly location: string | undefined;
+  readonly cookies: readonly string[];
   /** Milliseconds since the epoch. */
   readonly certificate?: { readonly starts: number; readonly ends: number };
 }
 
-/** The proxy could not be reached, or refused a tunnel with this status. */
-export class ProxyError extends Error {
-  constructor(
-    readonly proxy: string,
-    readonly status?: number,
-  ) {
-    super(proxy);
-  }
-}
+/** The address is local or private, and was not requested. */
+export class NotPublic extends Error {}
 
 function readExtraCas(file: string): string[] {
   try {
@@ -47,68 +43,53 @@ function secureContext(): tls.SecureContext {
   return trusted.context;
 }
 
-type Proxy = NonNullable<ReturnType<typeof parseProxy>>;
+/** Judges the addresses that the connection will use, because a second lookup could give others. */
+const publicLookup: LookupFunction = (hostname, options, done) =>
+  lookup(hostname, { ...options, all: true }, (error, found) => {
+    const isPublic = error === null && found.every(({ address }) => isGlobalAddress(address));
+    done(isPublic ? null : (error ?? new NotPublic()), found);
+  });
+
+export interface RequestOptions {
+  readonly signal: AbortSignal;
+  readonly cookie: string;
+  readonly isOnlyPublic: boolean;
+}
 
 const HEADERS = { 'user-agent': 'Raftyard', accept: 'text/html, */*' };
 
-function open(url: URL, proxy: Proxy | null, signal: AbortSignal): ClientRequest {
-  const options = { signal, headers: HEADERS, ...TOLERANT_PARSER };
-  const forProxy = proxyHeaders(proxy?.login);
-  if (url.protocol === 'https:') {
-    const verified = {
-      secureContext: secureContext(),
-      rejectUnauthorized: true,
-      // In a tunnel to an IP address, Node would otherwise expect the proxy's name.
-      checkServerIdentity: (_host: string, certificate: tls.PeerCertificate) =>
-        tls.checkServerIdentity(url.hostname.replace(/^\[|\]$/g, ''), certificate),
+/** @throws NotPublic, ProxyError, RaftyardError for an unusable proxy, and the errors of Node's client */
+export async function requestHead(url: URL, { signal, cookie, isOnlyPublic }: RequestOptions): Promise<Head> {
+  const host = url.hostname.replace(/^\[|\]$/g, '');
+  if (isOnlyPublic && isIpAddress(host) && !isGlobalAddress(host)) throw new NotPublic();
+  const proxy = await proxyFor(url.href);
+  const isHttps = url.protocol === 'https:';
+  const usesTls = isHttps || proxy?.origin.startsWith('https:');
+  const agent = agentFor(url, proxy, {
+    ...(usesTls && { secureContext: secureContext() }),
+    ...(isOnlyPublic && proxy === undefined && { lookup: publicLookup, autoSelectFamily: true }),
+  });
+  const headers = { ...HEADERS, ...(cookie && { cookie }) };
+  const request = httpRequest(url, { agent, signal, headers, ...TOLERANT_PARSER });
+  let isTunnelOpen = false;
+  request.once('proxyConnect', () => {
+    isTunnelOpen = isHttps;
+  });
+  try {
+    const { statusCode = 0, headers, socket } = await responseTo(request.end(), proxy, signal);
+    const peer = isHttps && socket instanceof TLSSocket && socket.getPeerCertificate();
+    return {
+      status: statusCode,
+      location: locationIn(headers),
+      cookies: headers['set-cookie'] ?? [],
+      ...(peer && { certificate: { starts: Date.parse(peer.valid_from), ends: Date.parse(peer.valid_to) } }),
     };
-    const agent =
-      proxy === null
-        ? new Agent(verified)
-        : new TunnelAgent(
-            proxy.origin,
-            () => forProxy,
-            verified,
-            (status) => new ProxyError(proxy.origin, status),
-          );
-    return httpsRequest(url, { ...options, agent }).once('close', () => agent.destroy());
+  } catch (error) {
+    // Outside a tunnel, the silence of the proxy looks the same as that of the site.
+    const mayBeOfProxy = proxy !== undefined && !isTunnelOpen && !(error instanceof ProxyError);
+    throw mayBeOfProxy ? new ProxyError(proxy.origin, undefined) : error;
+  } finally {
+    request.destroy();
+    agent.destroy();
   }
-  if (proxy === null) return httpRequest(url, { ...options, agent: false });
-  return (proxy.origin.startsWith('https:') ? httpsRequest : httpRequest)(proxy.origin, {
-    ...options,
-    agent: false,
-    path: `${url.origin}${url.pathname}${url.search}`,
-    headers: { ...HEADERS, ...forProxy, host: url.host },
-  });
-}
-
-/** Uses the HTTP proxy that the environment names for the address. @throws ProxyError, and the errors of Node's client */
-export function requestHead(url: URL, signal: AbortSignal): Promise<Head> {
-  const variable = proxyVariable(url.href, process.env);
-  const proxy = variable === undefined ? null : parseProxy(process.env[variable] ?? '');
-  return new Promise((resolve, reject) => {
-    const request = open(url, proxy, signal);
-    // A request reports its abort only once it has a socket, which a tunnel may never give it.
-    const abort = (): void => reject(signal.reason);
-    signal.addEventListener('abort', abort, { once: true });
-    request.once('close', () => signal.removeEventListener('abort', abort));
-    request.on('error', (error: NodeJS.ErrnoException) => {
-      // With a proxy, this computer resolves and connects to nothing else.
-      const isOfProxy = proxy !== null && (error.syscall === 'connect' || error.syscall === 'getaddrinfo');
-      reject(isOfProxy ? new ProxyError(proxy.origin) : error);
-    });
-    request.on('response', ({ statusCode: status = 0, headers, socket }) => {
-      const peer = url.protocol === 'https:' && socket instanceof TLSSocket && socket.getPeerCertificate();
-      if (proxy !== null && status === 407) reject(new ProxyError(proxy.origin, status));
-      resolve({
-        status,
-        location: locationIn(headers),
-        ...(peer && {
-          certificate: { starts: Date.parse(peer.valid_from), ends: Date.parse(peer.valid_to) },
-        }),
-      });
-      request.destroy();
-    });
-    request.end();
-  });
 }

@@ -1,6 +1,9 @@
 /** Requests an expected address as a visitor would, and names the cause if it is not up. */
 
+import { domainToUnicode } from 'node:url';
+import { CookieJar } from 'tough-cookie';
 import { oneLine } from '../../../shared/clean.js';
+import { RaftyardError } from '../../../shared/errors.js';
 import type { SiteVisit } from '../../../shared/live/expected/evidence.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { isLinkLocal } from '../../../shared/values/address.js';
@@ -8,11 +11,12 @@ import { shownAddress } from '../../../shared/values/expected.js';
 import { isNeverProxied } from '../../../shared/values/proxy.js';
 import { REDIRECTS } from '../../../shared/values/redirects.js';
 import { pause } from '../../lib/wait.js';
-import { type Head, ProxyError, requestHead } from './request.js';
+import { ProxyError } from '../../store/proxy.js';
+import { type Head, NotPublic, requestHead } from './request.js';
 
 const MAX_REDIRECTS = 5;
 /** The first is for one attempt, with all its redirects. */
-const LIMITS = { attemptMs: 10_000, retryAfterMs: 1000 };
+const DEFAULTS = { attemptMs: 10_000, retryAfterMs: 1000, isOnlyPublic: false };
 const WEEK_MS = 7 * 86_400_000;
 
 /** These turn this computer away, and say nothing of what visitors get. */
@@ -23,6 +27,7 @@ const GATEWAY_FAILURES = [500, 502, 503, 504];
 type Result = Omit<SiteVisit, 'url'>;
 
 const failed = (message: Message): Result => ({ outcome: 'failed', message });
+const barred = (message: Message): Result => ({ outcome: 'barred', message });
 const silent = (message: Message): Result => ({ outcome: 'silent', message });
 
 /** A certificate that lives only hours or days is renewed late by design. */
@@ -32,14 +37,24 @@ export const isExpiring = ({ starts, ends }: NonNullable<Head['certificate']>, n
 const isLocal = (url: URL): boolean =>
   isNeverProxied(url.href) || isLinkLocal(url.hostname.replace(/^\[|\]$/g, ''));
 
+const siteOf = ({ hostname }: URL): string => hostname.replace(/^www\.|\.$/g, '');
+
+const readableHost = ({ hostname, port }: URL): string => `${domainToUnicode(hostname)}${port && `:${port}`}`;
+
 function resultOfProxy({ proxy, status }: ProxyError): Result {
-  if (status === undefined) return { outcome: 'barred', message: msg`the proxy ${proxy} cannot be reached` };
+  if (status === undefined) return barred(msg`the proxy ${proxy} does not respond`);
   const message = msg`the proxy ${proxy} responds with status ${String(status)}`;
   return { outcome: GATEWAY_FAILURES.includes(status) ? 'silent' : 'barred', message };
 }
 
-function resultOfError(error: unknown, { host, hostname }: URL): Result {
+function resultOfError(error: unknown, url: URL): Result {
+  const [host, hostname] = [readableHost(url), domainToUnicode(url.hostname)];
   if (error instanceof ProxyError) return resultOfProxy(error);
+  if (error instanceof RaftyardError) return barred(msg`${error.text}`);
+  if (error instanceof NotPublic) {
+    const message = msg`${host} is local or private, and is requested only after a login to a trusted host`;
+    return { outcome: 'withheld', message };
+  }
   const { code = '', message } = error as NodeJS.ErrnoException;
   switch (code) {
     case 'ENOTFOUND':
@@ -51,6 +66,10 @@ function resultOfError(error: unknown, { host, hostname }: URL): Result {
       return silent(msg`${host} closes the connection without a response`);
     case 'CERT_HAS_EXPIRED':
       return failed(msg`the certificate of ${host} has expired`);
+    case 'UNABLE_TO_VERIFY_LEAF_SIGNATURE':
+      return failed(
+        msg`the certificate of ${host} is not trusted: the server must send its full chain, from a known CA`,
+      );
     case 'ERR_TLS_CERT_ALTNAME_INVALID':
       return failed(msg`the certificate of ${host} is for another name`);
   }
@@ -64,7 +83,7 @@ function resultOfError(error: unknown, { host, hostname }: URL): Result {
 }
 
 function resultOfStatus(status: number, url: URL, isRedirected: boolean): Result {
-  if (status < 400) return { outcome: 'up' };
+  if (status >= 200 && status < 400) return { outcome: 'up' };
   const message = isRedirected
     ? msg`it redirects to ${oneLine(shownAddress(url.href), 200)}, which responds with status ${String(status)}`
     : msg`it responds with status ${String(status)}`;
@@ -80,37 +99,58 @@ function nextAddress(location: string, from: URL, first: URL): URL | Message {
   return isLocal(next) && !isLocal(first) ? msg`it redirects to the local address ${next.host}` : next;
 }
 
-async function attempt(first: URL, limitMs: number, cancelled: AbortSignal): Promise<Result> {
-  const timeout = AbortSignal.timeout(limitMs);
+async function attempt(first: URL, cancelled: AbortSignal, options: typeof DEFAULTS): Promise<Result> {
+  const { attemptMs, isOnlyPublic } = options;
+  const timeout = AbortSignal.timeout(attemptMs);
   const signal = AbortSignal.any([cancelled, timeout]);
+  const jar = new CookieJar();
   let [url, expiring]: [URL, SiteVisit['expiring']] = [first, undefined];
+  /** A login or a provider's block page answers also while the application is dead. */
+  const unlessElsewhere = (result: Result): Result =>
+    siteOf(url) === siteOf(first) ? result : barred(msg`it redirects to another site, ${readableHost(url)}`);
   try {
-    for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects += 1) {
-      const { status, location, certificate } = await requestHead(url, signal);
+    for (let redirects = 0; ; redirects += 1) {
+      const cookie = jar.getCookieStringSync(url.href);
+      const { status, location, cookies, certificate } = await requestHead(url, {
+        signal,
+        cookie,
+        isOnlyPublic,
+      });
+      for (const one of cookies) jar.setCookieSync(one, url.href, { ignoreError: true });
       if (certificate && isExpiring(certificate, Date.now())) {
         const ends = new Date(certificate.ends).toISOString();
         if (expiring === undefined || ends < expiring.ends) expiring = { host: url.host, ends };
       }
       if (!REDIRECTS.includes(status) || location === undefined)
-        return { ...resultOfStatus(status, url, redirects > 0), ...(expiring && { expiring }) };
+        return {
+          ...unlessElsewhere(resultOfStatus(status, url, redirects > 0)),
+          ...(expiring && { expiring }),
+        };
+      if (redirects === MAX_REDIRECTS)
+        return unlessElsewhere(failed(msg`it redirects more than ${MAX_REDIRECTS} times`));
       const next = nextAddress(location, url, first);
-      if (!(next instanceof URL)) return failed(next);
+      if (!(next instanceof URL)) return unlessElsewhere(failed(next));
       url = next;
     }
-    return failed(msg`it redirects more than ${MAX_REDIRECTS} times`);
   } catch (error) {
-    return timeout.aborted
-      ? silent(msg`${url.host} does not respond within ${limitMs / 1000} seconds`)
+    const isSiteSilent = timeout.aborted && !(error instanceof ProxyError);
+    return isSiteSilent
+      ? silent(msg`${readableHost(url)} does not respond within ${attemptMs / 1000} seconds`)
       : resultOfError(error, url);
   }
 }
 
 /** Requests an address, and once more if that fails. @throws RaftyardError cancelled */
-export async function visitSite(address: string, signal: AbortSignal, limits = LIMITS): Promise<SiteVisit> {
-  const request = () => attempt(new URL(address), limits.attemptMs, signal);
+export async function visitSite(
+  address: string,
+  signal: AbortSignal,
+  given: Partial<typeof DEFAULTS>,
+): Promise<SiteVisit> {
+  const options = { ...DEFAULTS, ...given };
+  const request = () => attempt(new URL(address), signal, options);
   const url = shownAddress(address);
   const first = await request();
-  if (first.outcome === 'up') return { url, ...first };
-  await pause(limits.retryAfterMs, { signal });
+  if (first.outcome === 'up' || first.outcome === 'withheld') return { url, ...first };
+  await pause(options.retryAfterMs, { signal });
   return { url, ...(await request()) };
 }

@@ -22,8 +22,8 @@ export type ExpectedContainer = z.output<typeof expectedContainer>;
 export const siteVisit = z.object({
   /** Without its query, which may contain a secret. */
   url: line,
-  /** `silent`: nothing responded. `barred`: the site or the proxy does not let this computer see it. */
-  outcome: z.enum(['pending', 'up', 'failed', 'silent', 'barred']),
+  /** `silent`: nothing responded. `barred`: this computer cannot see the site. `withheld`: it is not public, and waits for a login. */
+  outcome: z.enum(['pending', 'up', 'failed', 'silent', 'barred', 'withheld']),
   /** Why it is not up. */
   message: sentence.exactOptional(),
   /** The first to expire of the certificates on the way that are about to. */

@@ -16,8 +16,14 @@ function stateOfSilence({ hosts, address }: Evidence): SiteState['state'] {
 
 export const reachesNoHost = (evidence: Evidence): boolean => stateOfSilence(evidence) === 'unknown';
 
+/** A stranger's document must not make this computer request its own networks. One by address has its own consent. */
+export const isTrusted = ({ hosts, address }: Evidence): boolean =>
+  address !== undefined || hosts.some(({ login }) => login.state === 'complete');
+
 export function stateOfSite({ outcome }: SiteVisit, evidence: Evidence): SiteState['state'] {
   if (outcome === 'silent') return stateOfSilence(evidence);
+  if (outcome === 'withheld')
+    return evidence.hosts.some(({ login }) => isPending(login)) ? 'pending' : 'unknown';
   return ({ pending: 'pending', up: 'up', failed: 'down', barred: 'unknown' } as const)[outcome];
 }
 

@@ -19,8 +19,7 @@ function sitesPart(sites: readonly SiteState[]): Message[] {
     sites.some((site) => site.state === state),
   );
   if (worst === undefined) return [];
-  const hostOf = ({ address }: SiteState): string =>
-    URL.canParse(address) ? new URL(address).host : address;
+  const hostOf = ({ address }: SiteState): string => address.split('/')[2] ?? address;
   const hosts = [...new Set(sites.filter(({ state }) => state === worst).map(hostOf))];
   const names = namesOr(hosts, msg`${hosts.length} sites`);
   return [
