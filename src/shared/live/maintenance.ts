@@ -5,6 +5,7 @@
 import { gapOf, type Reading, visibleIn } from '../reading.js';
 import { commandLine } from '../shell/quote.js';
 import { type Message, msg } from '../text/index.js';
+import { lostNames, type NamedInstance, serves } from '../values/lost-names.js';
 import type { CheckStatus } from './types.js';
 
 const NODE_CHECK = '_node_maintenance';
@@ -36,12 +37,11 @@ export const endCommand = (id: string | undefined): string =>
 export interface MaintenanceEffect {
   /** Instances that are returned now and would no longer be. */
   readonly instances: readonly { readonly service: string; readonly id: string }[];
-  /** Services that would have no instance left. */
+  /** Names that would have no instance left. */
   readonly emptied: readonly string[];
 }
 
-interface Instance {
-  readonly service: string;
+interface Instance extends NamedInstance {
   readonly node: string;
   readonly id: string;
   /** Including those of its node. */
@@ -58,12 +58,13 @@ export function maintenanceEffect(
   node: string,
   id?: string,
 ): MaintenanceEffect {
-  const available = instances.filter(({ checks }) => checks.every(({ status }) => status !== 'critical'));
   const isAffected = (one: Instance): boolean => one.node === node && (id === undefined || one.id === id);
-  const left = new Set(available.flatMap((one) => (isAffected(one) ? [] : one.service)));
-  const gone = available.filter(isAffected).map((one) => ({ service: one.service, id: one.id }));
-  const emptied = new Set(gone.flatMap(({ service }) => (left.has(service) ? [] : service)));
-  return { instances: gone, emptied: [...emptied].sort() };
+  const leaving = instances.filter((one) => serves(one) && isAffected(one));
+  const staying = instances.filter((one) => serves(one) && !isAffected(one));
+  return {
+    instances: leaving.map((one) => ({ service: one.service, id: one.id })),
+    emptied: lostNames(leaving, staying),
+  };
 }
 
 /** Returns why a maintenance needs confirmation; empty if every service is known to keep an instance. */

@@ -1,5 +1,6 @@
 /** What stopping an agent does to the names of its services. Pure. */
 import { firstOf, type Message, msg } from '../text/index.js';
+import { lostNames, serves } from '../values/lost-names.js';
 import type { NodeRef } from './remedies.js';
 import type { LiveProblemCode, LiveServiceInstance, LiveState } from './types.js';
 
@@ -12,25 +13,27 @@ const UNREAD: ReadonlySet<LiveProblemCode> = new Set([
 ]);
 
 const isInDns = ({ checks, failingNodeChecks = [] }: LiveServiceInstance): boolean =>
-  [...checks, ...failingNodeChecks].every(({ status }) => status !== 'critical');
+  serves({ checks: [...checks, ...failingNodeChecks] });
 
 type Catalog = Pick<LiveState, 'services' | 'problems'> | null;
 
 const servicesIn = (liveState: Catalog, datacenter: string) =>
   liveState?.services.filter((one) => one.datacenter === datacenter) ?? [];
 
-/** Returns the services that answer through a node, with the number of their instances elsewhere. */
+/** Returns the services that answer through a node, with the number of their instances elsewhere, and the names that have none. */
 const affectedBy = (liveState: Catalog, { datacenter, node }: NodeRef) =>
   servicesIn(liveState, datacenter).flatMap(({ name, instances }) => {
-    const answering = instances.filter(isInDns);
-    const left = answering.filter((one) => one.node !== node).length;
+    const answering = instances.filter(isInDns).map((one) => ({ ...one, service: name }));
+    const leaving = answering.filter((one) => one.node === node);
+    const staying = answering.filter((one) => one.node !== node);
     // The sentence about the voters covers Consul's own service.
-    return name === 'consul' || left === answering.length ? [] : { name, left, all: answering.length };
+    if (name === 'consul' || leaving.length === 0) return [];
+    return { name, left: staying.length, all: answering.length, lost: lostNames(leaving, staying) };
   });
 
-/** Returns the services that answer only through a node. */
+/** Returns the names that answer only through a node. */
 export const soleServicesOf = (liveState: Catalog, place: NodeRef): string[] =>
-  affectedBy(liveState, place).flatMap(({ name, left }) => (left === 0 ? name : []));
+  affectedBy(liveState, place).flatMap(({ lost }) => lost);
 
 /**
  * Returns sentences on the services that stop answering, or lose an instance, while a node's agent is down.

@@ -86,6 +86,7 @@ describe('the impact of maintenance', () => {
     service: 'web',
     node,
     id,
+    tags: [],
     checks: [{ status }],
   });
 
@@ -100,6 +101,12 @@ describe('the impact of maintenance', () => {
   it('is the loss of the service if no other instance is available', () => {
     expect(maintenanceEffect([web('node1'), web('node2', 'critical')], 'node1').emptied).toEqual(['web']);
     expect(maintenanceEffect([web('node1')], 'node1', 'web').emptied).toEqual(['web']);
+  });
+
+  it('is the loss of a role tag that no other instance has, but not of a version', () => {
+    const primary = { ...web('node1'), tags: ['Primary', 'v2'] };
+    expect(maintenanceEffect([primary, web('node2')], 'node1').emptied).toEqual(['primary.web']);
+    expect(maintenanceEffect([primary], 'node1').emptied).toEqual(['web']);
   });
 
   it('is none for an instance that is already unavailable', () => {

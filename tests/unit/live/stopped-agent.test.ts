@@ -3,13 +3,14 @@ import { type LiveProblem, type LiveService, problem } from '../../../src/shared
 import { namesAfterStopping } from '../../../src/shared/live/stopped-agent.js';
 import { english, msg } from '../../../src/shared/text/index.js';
 
-/** `node2!` is an instance whose check is critical. */
+/** `node2!` is an instance whose check is critical, and `node2*` one with the tag `primary`. */
 const service = (name: string, nodes: string, datacenter = 'dc1') =>
   ({
     datacenter,
     name,
     instances: nodes.split(' ').map((node) => ({
-      node: node.replace('!', ''),
+      node: node.replace(/[!*]/, ''),
+      tags: node.endsWith('*') ? ['primary'] : [],
       checks: [{ status: node.endsWith('!') ? 'critical' : 'warning' }],
     })),
   }) as unknown as LiveService;
@@ -33,6 +34,12 @@ it('names the services that stop answering, and those that lose an instance', ()
     'These services lose an instance: web (keeps 1 of 2).',
     'Their containers keep running, and the names return with the agent.',
   ]);
+});
+
+it('names a role tag that stops answering', () => {
+  expect(said([consul, service('db', 'node1* node2')])).toContain(
+    'These services will stop answering: primary.db.',
+  );
 });
 
 it('does not say that a name with a last answer stops answering', () => {

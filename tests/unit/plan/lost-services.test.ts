@@ -6,7 +6,7 @@ import { unreviewedConfirmations } from '../../../src/shared/plan/confirmations.
 import {
   departuresOf,
   lostServiceIssues,
-  nodesLosing,
+  namesLostWith,
 } from '../../../src/shared/plan/continuity/lost-services.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
@@ -75,8 +75,20 @@ it.each<[string, string[], string[], string[]]>([
   ['it already fails on a node that stays', [], ['a', 'c'], []],
   ['it has no instance', [], [], []],
 ])('finds the nodes with which a service is lost if %s', (_case, healthy, failing, expected) => {
-  const instances = [...healthy, ...failing].map((node) => ({ node, isHealthy: healthy.includes(node) }));
-  expect(nodesLosing(instances, DEPARTING)).toEqual(expected);
+  const instances = [...healthy, ...failing].map((node) => ({
+    node,
+    service: 'db',
+    tags: [],
+    isHealthy: healthy.includes(node),
+  }));
+  expect(namesLostWith(instances, DEPARTING).flatMap(({ nodes }) => nodes)).toEqual(expected);
+});
+
+it('finds a role tag that only a departing node has', () => {
+  const db = (node: string, ...tags: string[]) => ({ node, service: 'db', tags, isHealthy: true });
+  expect(namesLostWith([db('a', 'primary'), db('b', 'v1'), db('c')], DEPARTING)).toEqual([
+    { service: 'primary.db', nodes: ['a'] },
+  ]);
 });
 
 describe('the confirmation', () => {

@@ -4,6 +4,7 @@ import { gapOf, type Reading, visibleIn } from '../../reading.js';
 import { type Message, msg, nameList, plural } from '../../text/index.js';
 import { allNodes } from '../../topology/index.js';
 import type { Topology } from '../../topology/types.js';
+import { lostNames, type NamedInstance, namesOf } from '../../values/lost-names.js';
 import type { Facts } from '../facts.js';
 import type { Plan, PlanIssue } from '../types.js';
 import { ANY_SERVICE } from './codes.js';
@@ -12,6 +13,7 @@ import { ANY_SERVICE } from './codes.js';
 export type Departing = ReadonlyMap<string, string>;
 
 export interface LostService {
+  /** May have a tag, as in `primary.db`. */
   readonly service: string;
   readonly nodes: readonly string[];
 }
@@ -46,14 +48,19 @@ export function departuresOf(
   return found;
 }
 
-/** Returns the departing nodes that have all healthy instances of a service, or all its instances if none is healthy. */
-export function nodesLosing(
-  instances: readonly { readonly node: string; readonly isHealthy: boolean }[],
+/** Returns the names of a service that only departing nodes have. Its failing instances count if none is healthy. */
+export function namesLostWith(
+  instances: readonly (NamedInstance & { readonly node: string; readonly isHealthy: boolean })[],
   departing: Departing,
-): string[] {
+): LostService[] {
   const healthy = instances.filter(({ isHealthy }) => isHealthy);
-  const nodes = [...new Set((healthy.length > 0 ? healthy : instances).map(({ node }) => node))];
-  return nodes.every((node) => departing.has(node)) ? nodes.sort() : [];
+  const counted = healthy.length > 0 ? healthy : instances;
+  const leaving = counted.filter(({ node }) => departing.has(node));
+  const staying = counted.filter(({ node }) => !departing.has(node));
+  return lostNames(leaving, staying).map((name) => ({
+    service: name,
+    nodes: [...new Set(leaving.flatMap((one) => (namesOf(one).includes(name) ? one.node : [])))].sort(),
+  }));
 }
 
 /** The user accepts each service by its name, so none is only counted. */

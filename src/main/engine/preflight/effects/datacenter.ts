@@ -5,7 +5,7 @@ import type { Interrupted } from '../../../../shared/plan/continuity/interruptio
 import {
   type Departing,
   type LostService,
-  nodesLosing,
+  namesLostWith,
 } from '../../../../shared/plan/continuity/lost-services.js';
 import type { SessionAtRestart, SingleInstance } from '../../../../shared/plan/continuity/restart-issues.js';
 import { findAgentContainer } from '../../../../shared/plan/host/containers.js';
@@ -13,7 +13,8 @@ import { mapReading, partial, type Reading, unavailable, visibleIn } from '../..
 import { msg } from '../../../../shared/text/index.js';
 import { hostOf } from '../../../../shared/topology/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
-import { type ConsulApi, consulApi, type HealthCheck } from '../../../consul/client.js';
+import { namesOf, ROLE_TAGS, serves } from '../../../../shared/values/lost-names.js';
+import { type ConsulApi, consulApi } from '../../../consul/client.js';
 import type { HealthEntry } from '../../../consul/lookup.js';
 import { attempt, gapFrom } from '../../../consul/reading.js';
 import type { HostConnection } from '../../../host/types.js';
@@ -31,12 +32,6 @@ const MAX_AGENTS = 2;
 /** Up to this many services, reading each one costs less than reading all checks. */
 const FEW_SERVICES = 20;
 const MAX_SERVICES = 300;
-/** Tags by which applications find the one instance that takes writes, as in `primary.db.service.consul`. */
-const ROLE_TAGS = ['active', 'leader', 'master', 'primary'];
-
-/** DNS also returns instances with warnings. */
-const isHealthy = (checks: readonly HealthCheck[]): boolean =>
-  checks.every(({ status }) => status !== 'critical');
 
 const byService = (a: { readonly service: string }, b: { readonly service: string }): number =>
   a.service.localeCompare(b.service, 'en');
@@ -58,7 +53,7 @@ async function doubtful(
   if (names.length <= FEW_SERVICES) return names;
   const checks = groupBy((await api.checks()).value, ({ node, serviceId }) => `${node}/${serviceId}`);
   const healthy = [...checks.values()].flatMap((own) =>
-    isHealthy(own) && isHealthy(checks.get(`${own[0].node}/`) ?? []) ? own[0] : [],
+    serves({ checks: [...own, ...(checks.get(`${own[0].node}/`) ?? [])] }) ? own[0] : [],
   );
   const healthyOf = groupBy(healthy, ({ service }) => service);
   return names.filter((name) => {
@@ -92,32 +87,34 @@ export async function readDependentServices(
     async (api) => {
       const catalog = (await api.catalogServices()).value;
       const all = Object.keys(catalog).filter((name) => name !== 'consul');
-      const withRoles = all.filter((name) => catalog[name]?.some((tag) => ROLE_TAGS.includes(tag)));
+      const withRoles = all.filter((name) =>
+        catalog[name]?.some((tag) => ROLE_TAGS.includes(tag.toLowerCase())),
+      );
       const names = [...new Set([...withRoles, ...(await doubtful(api, all, interrupted))])];
       total = names.length;
       const singles: SingleInstance[] = [];
       const lost: LostService[] = [];
       await forEachAtOnce(names.slice(0, MAX_SERVICES), AT_ONCE, async (service) => {
-        const instances = await api.serviceHealth(service, { stale: true });
-        const losing = nodesLosing(
-          instances.map(({ node, checks }) => ({ node, isHealthy: isHealthy(checks) })),
-          departing,
-        );
+        const entries = await api.serviceHealth(service, { stale: true });
+        const instances = entries.map((one) => ({ ...one, service, isHealthy: serves(one) }));
+        const losses = namesLostWith(instances, departing);
+        lost.push(...losses);
+        const isLost = (name: string): boolean => losses.some((one) => one.service === name);
+        if (isLost(service)) return;
         const exposed = (tag?: string): SingleInstance[] => {
-          const nodes = instances.flatMap(({ node, checks, tags }) =>
-            isHealthy(checks) && (tag === undefined || tags.includes(tag)) ? node : [],
+          const name = tag === undefined ? service : `${tag}.${service}`;
+          const nodes = instances.flatMap((one) =>
+            serves(one) && namesOf(one).includes(name) ? one.node : [],
           );
-          return exposedNodes(nodes, interrupted).map((node) => ({
-            service: tag === undefined ? service : `${tag}.${service}`,
-            node,
-          }));
+          return isLost(name)
+            ? []
+            : exposedNodes(nodes, interrupted).map((node) => ({ service: name, node }));
         };
         const whole = exposed();
         const [sole] = whole;
         const onlyRestarts = sole !== undefined && interrupted.get(sole.node) === 'restarts';
-        const allPass = instances.every(({ checks }) => isHealthy(checks));
-        if (losing.length > 0) lost.push({ service, nodes: losing });
-        else if (onlyRestarts && !instances.some(isRouted) && (await keepsName(sole, allPass)))
+        const allPass = instances.every(serves);
+        if (onlyRestarts && !instances.some(isRouted) && (await keepsName(sole, allPass)))
           singles.push({ ...sole, keepsName: true }, ...ROLE_TAGS.flatMap(exposed));
         else singles.push(...(whole.length > 0 ? whole : ROLE_TAGS.flatMap(exposed)));
       });

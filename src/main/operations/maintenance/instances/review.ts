@@ -13,6 +13,7 @@ import {
 import { gapOf, visibleIn } from '../../../../shared/reading.js';
 import { type Message, msg, nameList } from '../../../../shared/text/index.js';
 import { allNodes } from '../../../../shared/topology/index.js';
+import { lostNames, serves } from '../../../../shared/values/lost-names.js';
 import { mappedContainers } from '../../../capabilities/registrar/containers.js';
 import type { ConsulApi } from '../../../consul/client.js';
 import type { HealthEntry } from '../../../consul/lookup.js';
@@ -63,14 +64,6 @@ async function containersOn(
   );
 }
 
-/** Returns the services that lose their last healthy instance. */
-function emptiedBy(entries: readonly HealthEntry[], leaving: ReadonlySet<string>): string[] {
-  const healthy = entries.filter(({ checks }) => checks.every(({ status }) => status !== 'critical'));
-  return [...groupBy(healthy, ({ service }) => service)].flatMap(([service, all]) =>
-    all.every((one) => leaving.has(instanceKey(one))) ? service : [],
-  );
-}
-
 async function reviewIn(
   access: ClusterAccess,
   action: InstanceAction,
@@ -113,7 +106,12 @@ async function reviewIn(
   });
   const leaving = new Set(instances.flatMap((one) => (one.via === null ? [] : instanceKey(one))));
   if (action === 'end-maintenance' || leaving.size === 0) return { instances, risks: [] };
-  const [emptied, gap] = [emptiedBy([...entries.values()], leaving), gapOf(listed)];
+  const serving = [...entries.values()].filter(serves);
+  const emptied = lostNames(
+    serving.filter((one) => leaving.has(instanceKey(one))),
+    serving.filter((one) => !leaving.has(instanceKey(one))),
+  );
+  const gap = gapOf(listed);
   const risks: Message[] = [];
   if (emptied.length > 0)
     risks.push(msg`This leaves ${nameList(emptied)} without a healthy instance in ${datacenter}.`);
