@@ -20,13 +20,19 @@ const running = (host: string, services: string[], more: Partial<Running> = {}):
   {
     ...{ host, node: host, datacenter: 'dc1', id: `${host}-id`, name: 'app', group: 'shop-app' },
     instances: services.map((service) => instance(host, service)),
-    ...{ canRedeploy: true, isRemovedOnStop: false, dependents: [] },
+    ...{
+      canRedeploy: true,
+      isRemovedOnStop: false,
+      startsWithDocker: false,
+      visitedPorts: [],
+      dependents: [],
+    },
     ...more,
   },
 ];
 
 const around = (healthy: Listed[], more: Partial<Surroundings> = {}): Surroundings => ({
-  ...{ healthy, inMaintenance: [], unread: [], isExpected: () => false },
+  ...{ healthy, warning: [], inMaintenance: [], unread: [], isExpected: () => false },
   ...more,
 });
 
@@ -43,6 +49,18 @@ const outline = ({ turns, rivals }: Interruption): string[] => [
 
 it.each<[string, [Running][], Surroundings, string[]]>([
   ['two healthy hosts', BOTH, around([WEB_A, WEB_B]), ['a: redeploy web', 'b: redeploy web']],
+  [
+    'a proxy that visitors reach on both hosts',
+    ['a', 'b'].map((host) => running(host, ['web'], { visitedPorts: ['443'] })),
+    around([WEB_A, WEB_B]),
+    ['a: redeploy web', 'b: redeploy web', 'visitors a 443', 'visitors b 443'],
+  ],
+  [
+    'an instance whose peer warns',
+    [running('a', ['web'])],
+    around([WEB_A], { warning: [WEB_B] }),
+    ['a: docker', 'direct a'],
+  ],
   ['a failing host first', BOTH, around([WEB_A]), ['b: redeploy web', 'a: redeploy web']],
   ['no healthy instance', BOTH, around([]), ['a: docker', 'b: docker', 'down a web', 'down b web']],
   ['the only instance', [running('a', ['web'])], around([WEB_A]), ['a: docker', 'down a web']],
@@ -100,6 +118,12 @@ it.each<[string, [Running][], Surroundings, string[]]>([
 
 it.each<[string, [Running], Surroundings, string[]]>([
   ['one of two instances', running('a', ['web']), around([WEB_A, WEB_B]), ['stop a-id']],
+  [
+    'an instance whose peer warns',
+    running('a', ['web']),
+    around([WEB_A], { warning: [WEB_B] }),
+    ['stop a-id'],
+  ],
   ['the last instance', running('a', ['web']), around([WEB_A]), ['last web', 'stop a-id']],
   [
     'an instance of an unread catalog',
@@ -115,6 +139,13 @@ it.each<[string, [Running], Surroundings, string[]]>([
   ],
 ])('asks before it stops %s', (_title, containers, surroundings, keys) => {
   expect(outline(planStop([containers], surroundings))).toEqual(['a: docker', ...keys]);
+});
+
+it('does not promise that a container with restart: always stays stopped', () => {
+  const { rivals } = planStop([running('a', [], { startsWithDocker: true })], around([]));
+  expect(rivals.map(({ message }) => english(message))).toEqual([
+    expect.stringContaining('starts again when Docker'),
+  ]);
 });
 
 it('says that a stop deletes a container that was started with --rm', () => {

@@ -64,7 +64,23 @@ function hostWith({ labels = { SERVICE_NAME: 'db' }, requested = false, Id, Name
 
 it('knows the services of a container that is stopped between two of its starts', () => {
   const { containers } = hostWith({ Status: 'restarting', Running: true, Restarting: true });
-  expect(runningIn(containers, TARGET).instances).toMatchObject([{ id: 'node1:db:80', service: 'db' }]);
+  expect(runningIn(containers, TARGET, []).instances).toMatchObject([{ id: 'node1:db:80', service: 'db' }]);
+});
+
+it.each([
+  [['80', '443'], ['80']],
+  [['8080'], []],
+])('finds the ports that visitors use if %j are open', (open, expected) => {
+  const { containers } = hostWith({ Status: 'running', Running: true });
+  const Ports = {
+    '80/tcp': [{ HostIp: '0.0.0.0', HostPort: '80' }],
+    '443/tcp': [{ HostIp: '127.0.0.1', HostPort: '443' }],
+    '9000/tcp': null,
+  };
+  const all = containers.all.map(
+    (one) => ({ ...one, NetworkSettings: { Ports } }) as unknown as ContainerInspectInfo,
+  );
+  expect(runningIn({ ...containers, all }, TARGET, open).visitedPorts).toEqual(expected);
 });
 
 function verdict(state: Found): string {

@@ -19,10 +19,19 @@ export const isStream = (path: string): boolean => STREAMS.test(path);
 /** An engine sends nothing about a pull while it queries the registry. */
 const PULL = /\/images\/create(\?|$)/;
 
+/** Docker responds to a stop or a restart only when the container has ended, for which it waits `t` seconds. */
+const STOP = /\/(?:stop|restart)\?(?:.*&)?t=(-?\d+)/;
+const LONGEST_STOP_MS = 6 * 3_600_000;
+
+/** Returns how long to wait for a container with this stop timeout. A negative one means no limit to Docker. */
+export const stopMs = (seconds: number): number =>
+  seconds < 0 ? LONGEST_STOP_MS : Math.min(seconds * 1000, LONGEST_STOP_MS);
+
 /** Ends a request whose response is too large or does not arrive. For a stream, this covers only its start and error responses. */
 export function guardRequest(request: ClientRequest, socket: Duplex, host: string): void {
   if (!isStream(request.path)) {
-    bound(request, socket, host, request.method === 'GET' ? SILENCE_MS.read : SILENCE_MS.write);
+    const writeMs = SILENCE_MS.write + stopMs(Number(STOP.exec(request.path)?.[1] ?? 0));
+    bound(request, socket, host, request.method === 'GET' ? SILENCE_MS.read : writeMs);
     return;
   }
   const free = PULL.test(request.path) ? bound(request, socket, host, SILENCE_MS.pull) : undefined;

@@ -1,8 +1,8 @@
 /** Decides how running containers are restarted or stopped, and what the user must be told first. Pure. */
 
-import { isDnsName } from '../../../shared/capabilities/registrar/labels/mapping.js';
 import type { ContainerTarget, Rival } from '../../../shared/operations/start-container/types.js';
 import { type Message, msg, nameList } from '../../../shared/text/index.js';
+import { lostNames } from '../../../shared/values/lost-names.js';
 
 /** A running container, as its host reports it. */
 export interface Running extends ContainerTarget {
@@ -15,6 +15,12 @@ export interface Running extends ContainerTarget {
   readonly canRedeploy: boolean;
   /** Docker deletes it when it stops. */
   readonly isRemovedOnStop: boolean;
+  /** Its restart policy is `always`, so Docker's next start undoes a stop. */
+  readonly startsWithDocker: boolean;
+  /** Its own limit for a clean stop; negative for none, and absent for Docker's default. */
+  readonly stopSeconds?: number | undefined;
+  /** Its ports that are meant for the internet. Visitors use no name of Consul, so `redeploy` cannot divert them. */
+  readonly visitedPorts: readonly string[];
   /** The running containers that use its network. */
   readonly dependents: readonly string[];
 }
@@ -43,6 +49,8 @@ export interface Interruption {
 export interface Surroundings {
   /** They pass all their checks. */
   readonly healthy: readonly Listed[];
+  /** They are in DNS, but `redeploy` does not rely on them. */
+  readonly warning: readonly Listed[];
   readonly inMaintenance: readonly Listed[];
   /** Why a catalog could not be read. Its services may then have more instances. */
   readonly unread: readonly Rival[];
@@ -54,14 +62,7 @@ const effect = (key: string, message: Message, kind: Rival['kind'] = 'effect'): 
   kind,
   message,
 });
-const lower = (name: string): string => name.toLowerCase();
 const distinct = (names: readonly string[]): string[] => [...new Set(names)];
-
-/** Returns the names that lead to an instance: that of its service, and one for each tag. */
-const namesOf = ({ service, tags }: Running['instances'][number]): string[] => [
-  service,
-  ...tags.filter(isDnsName).map((tag) => `${tag}.${service}`),
-];
 
 const belongsTo = (containers: readonly Running[], one: Listed): boolean =>
   containers.some(
@@ -69,18 +70,16 @@ const belongsTo = (containers: readonly Running[], one: Listed): boolean =>
       one.datacenter === datacenter && one.node === node && instances.some(({ id }) => id === one.id),
   );
 
-/** Returns the names of the containers that none of the other instances answers for. A lost service stands for its tags. */
-function lostNames(containers: readonly Running[], others: readonly Listed[]): string[] {
-  const lost = containers.flatMap(({ datacenter, instances }) => {
-    const kept = others.flatMap((one) => (one.datacenter === datacenter ? namesOf(one).map(lower) : []));
-    return instances.flatMap((one) =>
-      kept.includes(lower(one.service))
-        ? namesOf(one).filter((name) => !kept.includes(lower(name)))
-        : one.service,
-    );
-  });
-  return distinct(lost);
-}
+/** Returns the names of the containers that none of the other instances answers for. */
+const namesLostBy = (containers: readonly Running[], others: readonly Listed[]): string[] =>
+  distinct(
+    containers.flatMap(({ datacenter, instances }) =>
+      lostNames(
+        instances,
+        others.filter((one) => one.datacenter === datacenter),
+      ),
+    ),
+  );
 
 function networkEffects({ id, name, dependents }: Running): Rival[] {
   if (dependents.length === 0) return [];
@@ -95,8 +94,9 @@ function restartEffects(
 ): Rival[] {
   const [{ host }] = containers;
   const workers = containers.flatMap(({ name, instances }) => (instances.length === 0 ? name : []));
-  const lost = isKnown ? lostNames(containers, others) : [];
+  const lost = isKnown ? namesLostBy(containers, others) : [];
   const isUnprotected = redeploy === undefined && workers.length < containers.length && lost.length === 0;
+  const visited = redeploy === undefined ? [] : distinct(containers.flatMap((one) => one.visitedPorts));
   return [
     ...[...lost, ...workers].map((name) =>
       effect(
@@ -108,6 +108,13 @@ function restartEffects(
     ...(isUnprotected
       ? [effect(`direct ${host}`, msg`Requests that reach ${host} during the restart will fail.`)]
       : []),
+    ...visited.map((port) =>
+      effect(
+        `visitors ${host} ${port}`,
+        msg`Visitors who reach port ${port} of ${host} get no response during the restart.`,
+        'outage',
+      ),
+    ),
     ...containers.flatMap(networkEffects),
   ];
 }
@@ -115,7 +122,7 @@ function restartEffects(
 /** Hosts without a healthy instance go first, because the others can rely on them once their redeploy has passed. */
 export function planRestart(
   hosts: readonly Turn['containers'][],
-  { healthy, inMaintenance, unread }: Surroundings,
+  { healthy, warning, inMaintenance, unread }: Surroundings,
 ): Interruption {
   const serves = (containers: readonly Running[]): boolean =>
     healthy.some((one) => belongsTo(containers, one));
@@ -128,11 +135,13 @@ export function planRestart(
     const services = distinct(instances.map(({ service }) => service));
     // A redeploy withdraws all of the host's instances, so a replica on the same host does not protect it.
     const elsewhere = serving.filter((one) => one.node !== node);
-    const unserved = lostNames(containers, elsewhere).filter((name) => services.includes(name));
+    const unserved = namesLostBy(containers, elsewhere).filter((name) => services.includes(name));
     const wouldBeRefused = inMaintenance.some((one) => belongsTo(containers, one));
     const isProtected = canRedeploy && !wouldBeRefused && unserved.length < services.length;
     const turn = { containers, ...(isProtected && { redeploy: { services, last: unserved.length > 0 } }) };
-    const others = isProtected ? elsewhere : serving.filter((one) => !belongsTo(containers, one));
+    const others = [...serving, ...warning].filter((one) =>
+      isProtected ? one.node !== node : !belongsTo(containers, one),
+    );
     turns.push(turn);
     effects.push(...restartEffects(turn, others, unread.length === 0));
     if (isProtected) serving.push(...instances.map((one) => ({ ...one, node, datacenter })));
@@ -140,25 +149,32 @@ export function planRestart(
   return { turns, rivals: [...effects, ...unread] };
 }
 
+function stopEffect({ id, name, isRemovedOnStop, startsWithDocker }: Running): Rival {
+  const key = `stop ${id}`;
+  if (isRemovedOnStop)
+    return effect(
+      key,
+      msg`Docker will delete the container ${name} with its anonymous volumes, because it was started with --rm.`,
+    );
+  if (startsWithDocker)
+    return effect(
+      key,
+      msg`The container ${name} starts again when Docker or its host restarts, because it has restart: always. With unless-stopped, it would stay stopped. Its data is kept.`,
+    );
+  return effect(key, msg`The container ${name} stays stopped until you start it. Its data is kept.`, 'note');
+}
+
 /** A stop always asks. */
 export function planStop(hosts: readonly Turn['containers'][], surroundings: Surroundings): Interruption {
-  const { healthy, unread, isExpected } = surroundings;
+  const { healthy, warning, unread, isExpected } = surroundings;
   const containers = hosts.flat();
-  const others = healthy.filter((one) => !belongsTo(containers, one));
-  const lost = unread.length === 0 ? lostNames(containers, others) : [];
+  const others = [...healthy, ...warning].filter((one) => !belongsTo(containers, one));
+  const lost = unread.length === 0 ? namesLostBy(containers, others) : [];
   const expected = containers.flatMap(({ instances, group, datacenter }) =>
     (instances.length > 0 ? instances.map(({ service }) => service) : [group]).filter((name) =>
       isExpected(name, datacenter),
     ),
   );
-  const ownEffect = ({ id, name, isRemovedOnStop }: Running): Rival =>
-    effect(
-      `stop ${id}`,
-      isRemovedOnStop
-        ? msg`Docker will delete the container ${name} with its anonymous volumes, because it was started with --rm.`
-        : msg`The container ${name} stays stopped until you start it. Its data is kept.`,
-      isRemovedOnStop ? 'effect' : 'note',
-    );
   return {
     turns: hosts.map((ofHost) => ({ containers: ofHost })),
     rivals: [
@@ -172,7 +188,7 @@ export function planStop(hosts: readonly Turn['containers'][], surroundings: Sur
         ),
       ),
       ...containers.flatMap(networkEffects),
-      ...containers.map(ownEffect),
+      ...containers.map(stopEffect),
       ...unread,
     ],
   };

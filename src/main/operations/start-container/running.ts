@@ -1,5 +1,6 @@
 /** Reads what a restart or a stop must know: the containers, and the other instances of their services. Changes nothing. */
 
+import type { ContainerInspectInfo } from 'dockerode';
 import { redeployPath } from '../../../shared/capabilities/registrar/desired/paths.js';
 import { REDEPLOY_MARK } from '../../../shared/capabilities/registrar/desired/redeploy.js';
 import { RaftyardError } from '../../../shared/errors.js';
@@ -8,8 +9,11 @@ import { SERVICE_CHECK } from '../../../shared/live/maintenance.js';
 import type { ContainerTarget } from '../../../shared/operations/start-container/types.js';
 import { visibleIn } from '../../../shared/reading.js';
 import { msg } from '../../../shared/text/index.js';
+import { openPortsOf } from '../../../shared/topology/public-ports.js';
 import { isExpected } from '../../../shared/values/expected.js';
 import { groupName } from '../../../shared/values/group-name.js';
+import { coversPort, isLoopback } from '../../../shared/values/index.js';
+import { serves } from '../../../shared/values/lost-names.js';
 import { inspectContainers } from '../../capabilities/registrar/containers.js';
 import { composeNames } from '../../capabilities/registrar/crashes.js';
 import { registrarHealth } from '../../capabilities/registrar/health.js';
@@ -30,8 +34,14 @@ async function canRedeployOn({ topology }: ClusterAccess, node: string, connecti
   return state === 'running' && code === 0;
 }
 
-/** @throws RaftyardError conflict if the container no longer runs; as {@link findTarget} */
-export function runningIn(containers: Containers, target: ContainerTarget) {
+/** Returns the ports that a container publishes beyond its host's loopback. */
+const publishedPorts = ({ NetworkSettings }: ContainerInspectInfo): number[] =>
+  Object.values(NetworkSettings.Ports ?? {})
+    .flatMap((bindings) => bindings ?? [])
+    .flatMap(({ HostIp, HostPort }) => (isLoopback(HostIp) ? [] : Number(HostPort)));
+
+/** @param openPorts those that are meant for the internet @throws RaftyardError conflict if the container no longer runs; as {@link findTarget} */
+export function runningIn(containers: Containers, target: ContainerTarget, openPorts: readonly string[]) {
   const { run, container, mapping } = findTarget(target, containers);
   const { host, id, name } = target;
   if (!run.State.Running || run.State.Paused)
@@ -40,12 +50,17 @@ export function runningIn(containers: Containers, target: ContainerTarget) {
   const instances = run.State.Restarting
     ? instancesIfRunning(container, containers.options)
     : mapping.services;
+  const ports =
+    run.HostConfig.NetworkMode === 'host' ? instances.flatMap(({ Port }) => Port ?? []) : publishedPorts(run);
   const itsNetwork = [`container:${id}`, `container:${name}`];
   return {
     ...target,
     group: groupName({ name, ...composeNames(run) }),
     instances: instances.map(({ ID, Name, Tags }) => ({ id: ID, service: Name, tags: Tags })),
     isRemovedOnStop: run.HostConfig.AutoRemove === true,
+    startsWithDocker: run.HostConfig.RestartPolicy?.Name === 'always',
+    stopSeconds: container.Config?.StopTimeout ?? undefined,
+    visitedPorts: ports.filter((port) => coversPort(openPorts, port)).map(String),
     dependents: containers.all
       .filter(({ State, HostConfig }) => State.Running && itsNetwork.includes(HostConfig.NetworkMode ?? ''))
       .map(({ Name }) => Name.slice(1)),
@@ -65,7 +80,7 @@ function readHost(
       canRedeployOn(access, node.name, connection),
     ]);
     const running = (target: ContainerTarget): Running => ({
-      ...runningIn(containers, target),
+      ...runningIn(containers, target, openPortsOf(topology)),
       node: node.name,
       datacenter: datacenter.name,
       canRedeploy,
@@ -93,6 +108,7 @@ export async function readSurroundings(
   );
   return {
     healthy: all.filter(({ checks }) => checks.every(({ status }) => status === 'passing')),
+    warning: all.filter((one) => serves(one) && one.checks.some(({ status }) => status === 'warning')),
     inMaintenance: all.filter(({ checks }) => checks.some(({ check }) => check.startsWith(SERVICE_CHECK))),
     unread: catalogs.flatMap(unreadCatalog),
     isExpected: (name, datacenter) => isExpected(access.topology.expect, name, datacenter),

@@ -3,13 +3,15 @@
 import { redeployPath } from '../../../shared/capabilities/registrar/desired/paths.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { type Message, msg, nameList } from '../../../shared/text/index.js';
+import { defined } from '../../../shared/values/defined.js';
 import type { ClusterAccess } from '../../engine/access/index.js';
 import { dockerError, dockerStatus } from '../../host/docker/errors.js';
+import { stopMs } from '../../host/docker/guard.js';
 import type { HostConnection } from '../../host/types.js';
 import { withHost } from '../../host/with-host.js';
 import { awaitAnswer } from './answer.js';
 import { placeOf } from './crashed.js';
-import type { Turn } from './interruption.js';
+import type { Running, Turn } from './interruption.js';
 
 /** `redeploy` has limits of its own, but may first wait for other hosts' turns. */
 const REDEPLOY_MS = 30 * 60_000;
@@ -20,14 +22,16 @@ const NOT_MODIFIED = 304;
 export async function askDocker(
   connection: HostConnection,
   change: 'start' | 'restart' | 'stop',
-  { id, name }: { readonly id: string; readonly name: string },
+  { id, name, stopSeconds }: Pick<Running, 'id' | 'name' | 'stopSeconds'>,
 ): Promise<boolean> {
   const docker = await connection.docker();
   try {
     const container = docker.getContainer(id);
+    // Docker would use this limit anyway, but the request waits only for one that it names.
+    const limit = defined({ t: stopSeconds });
     if (change === 'start') await container.start();
-    else if (change === 'restart') await container.restart();
-    else await container.stop();
+    else if (change === 'restart') await container.restart(limit);
+    else await container.stop(limit);
     return true;
   } catch (error) {
     if (dockerStatus(error) === NOT_MODIFIED) return false;
@@ -47,9 +51,10 @@ async function redeployOn(
   { services, last }: NonNullable<Turn['redeploy']>,
 ): Promise<void> {
   const restart = ['docker', 'restart', ...containers.map(({ id }) => id)];
+  const stopsMs = containers.reduce((sum, { stopSeconds = 0 }) => sum + stopMs(stopSeconds), 0);
   const { code, stderr } = await connection.exec(
     [redeployPath(topology.workdir), ...(last ? ['--last'] : []), services.join(), ...restart],
-    { root: 'if-possible', signal: context.signal, timeoutMs: REDEPLOY_MS },
+    { root: 'if-possible', signal: context.signal, timeoutMs: REDEPLOY_MS + stopsMs },
   );
   if (code === 0) return;
   const reason = stderr.trim().split('\n').slice(-REASON_LINES).join(' ').replaceAll('redeploy: ', '');
