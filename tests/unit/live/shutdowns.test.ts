@@ -4,7 +4,7 @@ import { type Evidence, PENDING } from '../../../src/shared/live/evidence.js';
 import type { ObservedCheck } from '../../../src/shared/live/index.js';
 import { NameMemory } from '../../../src/shared/live/names/memory.js';
 import { complete } from '../../../src/shared/reading.js';
-import { failed, healthy, liveStateOf, withHost, withReadings } from './fixture.js';
+import { failed, healthy, hostSurvey, liveStateOf, withHost, withReadings, withSurvey } from './fixture.js';
 
 type Gossip = 'passing' | 'critical' | 'left';
 
@@ -46,6 +46,15 @@ describe.each(['the window', 'the background'])('a watcher in %s', (watcher) => 
   const CLIENT_OFF = withHost(LEFT, 'node4', { login: failed('no route to host') });
   const MUTED: Evidence = { ...DOWN, mutes: [{ service: 'db', state: 'down' }] };
 
+  /** Adds what node4 says of its containers. */
+  const withContainer = (seen: Evidence, state: 'running' | 'gone' | 'unread'): Evidence => {
+    const startedInstances = state === 'running' ? [{ service: 'db', id: 'db', at: 0 }] : [];
+    const failedContainers = state === 'unread' ? failed('no route to host') : complete([]);
+    return withSurvey(seen, { hosts: [hostSurvey('node4', { failedContainers, startedInstances })] });
+  };
+  const DELETED = [withContainer(UP, 'running'), withContainer(UP, 'gone'), withContainer(REMOVED, 'gone')];
+  const REBOOTING = withContainer(DOWN, 'unread');
+
   /** A number is a pause in seconds. */
   function namesDownAfter(steps: readonly (Evidence | number | 'dismiss')[]): unknown[] {
     let now = 1e9;
@@ -68,6 +77,8 @@ describe.each(['the window', 'the background'])('a watcher in %s', (watcher) => 
     ['both happen between two readings', [UP, DOWN, DOWN]],
     ['its client has left, and the host is silent', [UP, REMOVED, LEFT, 60, CLIENT_OFF]],
     ['the host stays down', [UP, REMOVED, DOWN, DOWN, 3600, DOWN]],
+    ['its container has vanished, and its host cannot be read', [...DELETED, REBOOTING, 60, REBOOTING]],
+    ['its container runs again, unregistered', [...DELETED, REBOOTING, withContainer(REMOVED, 'running')]],
     ['the host returns without it', [UP, REMOVED, DOWN, 60, REMOVED]],
   ])('keeps a name down if %s', (_case, steps) => expect(namesDownAfter(steps)).toEqual(['db']));
 
@@ -79,6 +90,8 @@ describe.each(['the window', 'the background'])('a watcher in %s', (watcher) => 
     ['it has moved', [UP, REMOVED, cluster(['node1']), cluster(['node1'], 'critical')]],
     ['it answers again', [UP, REMOVED, DOWN, UP]],
     ['it is removed after it has returned', [UP, DOWN, UP, REMOVED]],
+    ['its host returns without its container', [...DELETED, REBOOTING, withContainer(REMOVED, 'gone')]],
+    ['only the agent stops after its container was removed', [...DELETED, 120, withContainer(DOWN, 'gone')]],
     ['it is muted', [UP, REMOVED, MUTED]],
     ['it is dismissed', [UP, REMOVED, DOWN, 'dismiss', DOWN, DOWN]],
   ])('does not if %s', (_case, steps) => expect(namesDownAfter(steps)).toEqual([]));

@@ -15,8 +15,6 @@ const REOPEN_MS = 30_000;
 const MAX_LINE = 1024 * 1024;
 /** The limit for each program. A job that fails all the time must neither keep the watch busy nor delay the news of another. */
 const MOST = { rings: 4, withinMs: 60_000 };
-/** SIGKILL and SIGTERM, which Docker sends only on request. */
-const STOP_SIGNALS = ['9', '15'];
 const MAX_STOPPING = 200;
 
 const dockerEvent = z.object({
@@ -25,9 +23,6 @@ const dockerEvent = z.object({
 });
 
 type DockerEvent = z.output<typeof dockerEvent>;
-
-const isStopRequest = ({ Action, Actor: { Attributes } }: DockerEvent): boolean =>
-  Action === 'kill' && STOP_SIGNALS.includes(Attributes?.signal ?? '');
 
 /** The runs of a job have different IDs, and often different names. */
 const programOf = ({ Actor: { Attributes } }: DockerEvent): string =>
@@ -51,7 +46,7 @@ async function eventsOn(connection: HostConnection, signal: AbortSignal): Promis
 export class FailureAlarm {
   #hasRung = false;
   #rings: readonly { readonly program: string; readonly at: number }[] = [];
-  /** The IDs of the containers that somebody has asked to stop. */
+  /** The IDs of the containers that were sent a signal. Each image chooses the one that stops it. */
   #stopping: readonly string[] = [];
   /** The IDs of the containers whose next exit would be no news. */
   #expected: ReadonlySet<string> = new Set();
@@ -94,7 +89,7 @@ export class FailureAlarm {
     if (event === undefined) return;
     const { ID } = event.Actor;
     const isRequested = this.#stopping.includes(ID);
-    if (isStopRequest(event)) this.#stopping = [ID, ...this.#stopping].slice(0, MAX_STOPPING);
+    if (event.Action === 'kill') this.#stopping = [ID, ...this.#stopping].slice(0, MAX_STOPPING);
     if (event.Action === 'die') this.#stopping = this.#stopping.filter((id) => id !== ID);
     if (this.#hasRung || this.#expected.has(ID) || !mayBeFailure(event, isRequested)) return;
     // All stops share one limit.

@@ -38,6 +38,8 @@ interface Known extends Name {
   readonly outage?: Outage;
   /** Where its instances were last seen. Only a service's own name has them. */
   readonly places?: readonly InstancePlace[] | undefined;
+  /** Those were containers, so their hosts can tell whether they still exist. */
+  readonly wasInContainers?: boolean | undefined;
 }
 
 /** A name that has left the catalog, and whose host may yet go down. */
@@ -86,10 +88,22 @@ function currentNames(
     }),
   );
   const places = placesIn(evidence, seen);
-  const placed = (name: Known): Known =>
-    name.tag === undefined ? { ...name, places: places.get(name.service.toLowerCase()) } : name;
+  const placed = (name: Known): Known => {
+    if (name.tag !== undefined) return name;
+    const own = places.get(name.service.toLowerCase());
+    return { ...name, places: own, wasInContainers: own?.every((one) => containers.has(instanceKey(one))) };
+  };
   return new Map([...up, ...judged].map((name) => [keyOf(name), placed(name)]));
 }
+
+/** Returns whether the containers of an instance's host have been read, and none of them runs for it. A failed one is an instance of its own. */
+const isRemoved = ({ node, id }: InstancePlace, evidence: Evidence, seen: DatacenterEvidence): boolean =>
+  containersIn(evidence, seen).some(
+    (host) =>
+      host.node === node &&
+      host.failedContainers?.state === 'complete' &&
+      !host.startedInstances?.some((one) => one.id === id),
+  );
 
 /** Returns the outage of a vanished name if a node on which it ran is down. */
 function lostWithHost(
@@ -99,6 +113,7 @@ function lostWithHost(
 ): Known | undefined {
   const atFault = (name.places ?? [])
     .filter(({ node }) => isNodeDown(evidence, seen, node))
+    .filter((place) => !(name.wasInContainers && isRemoved(place, evidence, seen)))
     .map((place): Candidate => ({ ...place, tags: [], standing: 'reaped' }));
   if (atFault.length === 0) return undefined;
   return { ...name, state: 'down', outage: { since: at, atFault, ofContainers: false, isReaped: true } };
@@ -273,7 +288,12 @@ export class NameMemory {
         : this.#missing(old, evidence, seen, now);
       // An instance's checks can go a moment before it does.
       if (kept !== undefined && (current || !isMuted(old)))
-        names.set(key, { ...kept, places: kept.places ?? old.places });
+        names.set(key, {
+          ...kept,
+          places: kept.places ?? old.places,
+          // A container stops before its instance leaves the catalog.
+          wasInContainers: kept.wasInContainers || old.wasInContainers,
+        });
       else if (!old.outage?.isReaped) gone.push(old);
     }
     const vanished: Vanished[] = [];
@@ -310,6 +330,8 @@ export class NameMemory {
         seen.planned?.some(({ name }) => name === node) && !read.some((one) => one.node === node);
       return outage.atFault.some(isUnread) ? old : undefined;
     }
+    if (old.wasInContainers && outage.atFault.every((one) => isRemoved(one, evidence, seen)))
+      return undefined;
     const isDismissed = (this.dismissedAt(serviceKey(old)) ?? -1) >= outage.since;
     const isTooEarly = !outage.isReaped && now - outage.since < REAPED_AFTER_MS;
     if (isDismissed || isTooEarly) return undefined;

@@ -67,11 +67,7 @@ it('rings at most four times a minute for one program, and still for another', a
   expect(await send('die', { ...CRASH, image: 'shop' })).toBe(true);
 });
 
-it.each([
-  ['15', true],
-  ['9', true],
-  ['1', false],
-])('rings for a crash after five exits that followed signal %s: %s', async (signal, rings) => {
+it.each(['15', '9', '3'])('rings for a crash after five exits that followed signal %s', async (signal) => {
   const { schedule, send } = await listening();
   const exits: boolean[] = [];
   while (exits.length < 5) {
@@ -80,12 +76,12 @@ it.each([
     schedule.alarm.reset();
   }
   expect(exits).toEqual([true, true, true, true, false]);
-  expect(await send('die', CRASH)).toBe(rings);
+  expect(await send('die', CRASH)).toBe(true);
 });
 
-it('rings for a clean exit after docker stop', async () => {
+it.each(['15', '2', '3', '28', '37'])('rings for a clean exit after signal %s', async (signal) => {
   const { send } = await listening();
-  await send('kill', { signal: '15' });
+  await send('kill', { signal });
   expect(await send('die', { exitCode: '0' })).toBe(true);
 });
 
