@@ -42,6 +42,12 @@ export function isPendingChange(liveState: LiveState, edits: Edits): (problem: L
       case 'service-missing':
       case 'node-differs':
         return edits.wasEdited(node, service);
+      // A client that the document makes a server.
+      case 'not-a-voter':
+        return (
+          edits.wasEdited(node) &&
+          liveState.problems.some((one) => one.code === 'node-differs' && one.node === node)
+        );
       case 'container-not-running':
         return isNew(node);
       case 'resolver-down':

@@ -1,11 +1,15 @@
 /** An agent that is down while a change of Raftyard runs. */
 import { expect, it } from 'vitest';
 import type { Evidence } from '../../../src/shared/live/evidence.js';
-import { Alerts, statusOf } from '../../../src/shared/live/index.js';
+import { Alerts, type LiveProblemCode, problem, statusOf } from '../../../src/shared/live/index.js';
+import { awaitsChange, overlapsChange } from '../../../src/shared/live/rules/being-changed.js';
+import type { HostHealth } from '../../../src/shared/live/survey.js';
 import type { WorkSummary } from '../../../src/shared/plan/open-work/rules.js';
 import { complete } from '../../../src/shared/reading.js';
 import { unmetIn } from '../../../src/shared/settled/unmet.js';
+import { msg } from '../../../src/shared/text/index.js';
 import {
+  failed,
   healthy,
   hostSurvey,
   leaderAt,
@@ -78,4 +82,34 @@ it.each([
 
 it('excuses nothing for a diagnosis', () => {
   expect(statusOf(liveStateOf({ ...clusterWith(['node2'], {}), showsRestarts: true })).healthy).toBe(false);
+});
+
+const found = (code: LiveProblemCode) => problem(code, { datacenter: 'dc1', node: 'node2' }, msg`found`);
+
+it.each<[LiveProblemCode, Partial<WorkSummary>, boolean]>([
+  ['container-not-running', {}, true],
+  ['not-a-voter', { state: 'locked' }, true],
+  ['no-leader', {}, true],
+  ['no-leader', { state: 'locked' }, false],
+  ['container-not-running', { state: 'stopped' }, false],
+  ['container-not-running', { scope: 'node3' }, false],
+  ['name-down', {}, false],
+  ['service-crashed', {}, false],
+])('lets the alert for %s wait for a change with %j: %s', (code, change, waits) => {
+  expect(awaitsChange(found(code), clusterWith([], change))).toBe(waits);
+});
+
+it('waits for no change once a host is lost', () => {
+  const seen = withHost(clusterWith([], {}), 'node2', { login: failed('no route to host') });
+  expect([awaitsChange(found('node-failed'), seen), overlapsChange(seen)]).toEqual([false, false]);
+});
+
+it.each([
+  [-60_000, false],
+  [500, true],
+  [86_400_000, false],
+])('finds that a change which ended %i ms after a reading began overlaps it: %s', (afterMs, overlaps) => {
+  const seen = healthy();
+  const health = complete({ changedAt: new Date(seen.startedAt + afterMs).toISOString() } as HostHealth);
+  expect(overlapsChange(withSurvey(seen, { hosts: [hostSurvey('node1', { health })] }))).toBe(overlaps);
 });

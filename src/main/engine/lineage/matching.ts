@@ -5,6 +5,7 @@ import type { Revision } from '../../../shared/plan/lineage/types.js';
 import { allNodes, readTopology } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { Identity } from '../state/state-file.js';
+import { newestOnHosts } from './applied.js';
 import type { LocalRecords } from './local-records.js';
 
 /** What a host's state file says about the document's cluster. */
@@ -35,6 +36,7 @@ export async function recordIfMatching(
     )
     .sort((a, b) => b.number - a.number);
   const [newest] = marked;
+  newestOnHosts.set(lineage.id, newest?.number ?? 0);
   // Of two revisions with one number, only a plan can tell what the other undoes.
   if (newest === undefined || newest.number <= (records.seen(lineage.id)?.number ?? 0)) return;
   for (const { host } of marked.filter(({ id }) => id === newest.id)) {

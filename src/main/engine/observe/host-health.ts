@@ -180,6 +180,10 @@ export async function readHostHealth(
       datacenter: recordedDatacenter(topology, own, record),
       lineage: state?.clusterId === id ? identity.lineage?.id : undefined,
       restoredAt: lastRestore(runs),
+      changedAt: runs
+        .flatMap(({ end }) => end?.at ?? [])
+        .sort()
+        .at(-1),
       serversMoved: hasMovedServers(topology, identity.lineage) || undefined,
     }),
   };

@@ -6,6 +6,8 @@ import type { DoctorResult } from '../../../shared/doctor/result.js';
 import { AGENT_STOPPED } from '../../../shared/live/inspection.js';
 import { gapOf } from '../../../shared/reading.js';
 import type { Mute } from '../../../shared/values/mutes.js';
+import { readAsApplied } from '../../engine/lineage/applied.js';
+import { readPastChange } from '../../engine/observe/past-change.js';
 import { pollUntil } from '../../lib/wait.js';
 import type { ClusterOperations } from '../../operations/cluster.js';
 import { type DoctorTarget, type Examination, examine } from './examine.js';
@@ -23,11 +25,13 @@ const REQUEST_MS = { usual: 4000, patient: 20_000 };
 /** No further examination begins after this time, which keeps a diagnosis under 20 seconds unless requests time out. */
 const SECOND_LOOK = { everyMs: 1500, withinMs: 7000 };
 
+type DiagnoseOptions = Omit<ExamineOptions, 'timeoutMs' | 'listen'> & { readonly load?: boolean };
+
 /** Examines a target, and evaluates its evidence; again if an agent was just starting, stopped meanwhile, or did not answer in time. @throws the errors of {@link examine} */
-export async function diagnoseCluster(
+async function diagnoseOnce(
   cluster: ClusterOperations,
   target: DoctorTarget,
-  { load = false, ...options }: Omit<ExamineOptions, 'timeoutMs' | 'listen'> & { readonly load?: boolean },
+  { load = false, ...options }: DiagnoseOptions,
 ): Promise<ClusterDiagnosis> {
   let heard: Promise<LoadEvidence> | undefined;
   // Listening slows the agents down, so a further look keeps what the first one heard.
@@ -47,4 +51,20 @@ export async function diagnoseCluster(
   );
   if (gapOf(first.evidence.inspection.ports)?.code === AGENT_STOPPED) return await look(REQUEST_MS.usual);
   return hasTimedOut(first.evidence, first.result) ? await look(REQUEST_MS.patient) : first;
+}
+
+/** Diagnoses a target. A document's cluster is judged as it was applied, but a repair gets the document itself. @throws the errors of {@link examine} */
+export async function diagnoseCluster(
+  cluster: ClusterOperations,
+  target: DoctorTarget,
+  options: DiagnoseOptions,
+): Promise<ClusterDiagnosis> {
+  if (target.kind !== 'document') return await diagnoseOnce(cluster, target, options);
+  const found = await readPastChange(
+    () =>
+      readAsApplied(target.topology, (topology) => diagnoseOnce(cluster, { ...target, topology }, options)),
+    ({ result }) => result.health === 'healthy',
+    options.signal,
+  );
+  return { ...found, topology: target.topology };
 }

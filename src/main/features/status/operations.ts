@@ -3,6 +3,7 @@
 import type { AutopilotValues } from '../../../shared/consul/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { AskOptions, ClusterStatus } from '../../engine/index.js';
+import { readAsApplied } from '../../engine/lineage/applied.js';
 import type { ClusterOperations } from '../../operations/cluster.js';
 import { status } from './read.js';
 
@@ -12,10 +13,12 @@ export async function readStatus(
   topology: Topology,
   signal: AbortSignal,
 ): Promise<ClusterStatus> {
-  const found = await cluster.ask(topology, (context) => status(topology, context, { visitsSites: true }), {
-    signal,
-    orAnonymous: true,
-  });
+  const found = await readAsApplied(topology, (applied) =>
+    cluster.ask(applied, (context) => status(applied, context, { visitsSites: true, waitsForChange: true }), {
+      signal,
+      orAnonymous: true,
+    }),
+  );
   signal.throwIfAborted();
   return found;
 }

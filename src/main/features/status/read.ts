@@ -3,13 +3,17 @@ import { type ClusterStatus, statusOf } from '../../../shared/live/status.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { type AccessContext, openCluster } from '../../engine/access/index.js';
 import { observe } from '../../engine/observe/index.js';
+import { readPastChange } from '../../engine/observe/past-change.js';
 
-/** Reads a cluster once, and returns its status. @throws as {@link observe} */
+/** Reads a cluster, and returns its status. @throws as {@link observe} */
 export async function status(
   topology: Topology,
   context: AccessContext,
-  { visitsSites = false } = {},
+  { visitsSites = false, waitsForChange = false } = {},
 ): Promise<ClusterStatus> {
-  const evidence = await observe(openCluster(topology, context), { visitsSites });
-  return statusOf(buildLiveState(evidence, null, Date.now()), evidence.datacenters);
+  const read = async () => {
+    const evidence = await observe(openCluster(topology, context), { visitsSites });
+    return { evidence, found: statusOf(buildLiveState(evidence, null, Date.now()), evidence.datacenters) };
+  };
+  return (await readPastChange(read, ({ found }) => found.healthy || !waitsForChange, context.signal)).found;
 }

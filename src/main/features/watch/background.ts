@@ -8,13 +8,14 @@ import {
   Alerts,
   type ClusterSummary,
   hasError,
+  keyOf,
   summariseCluster,
 } from '../../../shared/live/index.js';
 import { NameMemory } from '../../../shared/live/names/memory.js';
 import { nameTags } from '../../../shared/live/names/verdict.js';
 import { NewChecks } from '../../../shared/live/new-checks.js';
 import { lastSaved } from '../../../shared/live/rules/backups.js';
-import { nodesBeingChanged } from '../../../shared/live/rules/being-changed.js';
+import { awaitsChange, nodesBeingChanged } from '../../../shared/live/rules/being-changed.js';
 import { servesAgain } from '../../../shared/live/rules/expected.js';
 import { gapsOver } from '../../../shared/live/rules/index.js';
 import { goneNote } from '../../../shared/live/rules/names.js';
@@ -40,16 +41,18 @@ const REFUSED_MS = 60 * 60_000;
 /** Interval between full checks while the polled state is unchanged: disks, clocks and certificates change slowly. */
 const FULL_CHECK_MS = { healthy: 10 * 60_000, unhealthy: 60_000, withoutLogins: 15_000 };
 
+const watchesContainers = ({ registerContainers, expect }: Topology): boolean =>
+  registerContainers !== undefined || expectedServices(expect).length > 0;
+
 /**
  * Returns how long a full check stays valid while the heartbeat is unchanged. A failing registrar or client changes nothing on the servers, so only a full
  * check finds it.
  */
 export function fullCheckMs(topology: Topology, healthy: boolean): number {
-  const { registerContainers, hosts } = topology;
+  const { hosts } = topology;
   if (hosts.length === 0) return FULL_CHECK_MS.withoutLogins;
   if (!healthy) return FULL_CHECK_MS.unhealthy;
-  const watchesContainers = registerContainers !== undefined || expectedServices(topology.expect).length > 0;
-  if (!watchesContainers && allNodes(topology).every(({ node }) => node.role === 'server'))
+  if (!watchesContainers(topology) && allNodes(topology).every(({ node }) => node.role === 'server'))
     return FULL_CHECK_MS.healthy;
   const rest = 4 * hosts.length * REST_PER_HOST_MS;
   return Math.min(FULL_CHECK_MS.healthy, Math.max(FULL_CHECK_MS.unhealthy, rest));
@@ -200,7 +203,7 @@ export async function watchAlerts(
   );
   const newChecks = new NewChecks();
   const schedule = new Schedule(topology.hosts.length * REST_PER_HOST_MS);
-  const listens = topology.registerContainers !== undefined && topology.hosts.length <= MAX_LISTENED_HOSTS;
+  const listens = watchesContainers(topology) && topology.hosts.length <= MAX_LISTENED_HOSTS;
   const links = (listens ? access.routes : []).flatMap(({ node, via }) =>
     node !== null && isInDocker(via) ? new HostLink(via, { connector }) : [],
   );
@@ -237,10 +240,19 @@ export async function watchAlerts(
       schedule.checked(began, fullCheckMs(current.topology, isCalm));
       schedule.alarm.knowOf(liveState.problems);
       await letOthersRun(context);
-      const alert = alerts.next(liveState, began, gapsOver(evidence, liveState.datacenters), {
-        gone: remembered.events.map((event) => goneNote(event, evidence.datacenters.length > 1)),
-        answers: (one) => servesAgain(evidence, one) || names.answers(one),
-      });
+      const told = new Set(alerts.reported.map(keyOf));
+      const problems = liveState.problems.filter(
+        (one) => told.has(keyOf(one)) || !awaitsChange(one, evidence),
+      );
+      const alert = alerts.next(
+        { ...liveState, problems },
+        began,
+        gapsOver(evidence, liveState.datacenters),
+        {
+          gone: remembered.events.map((event) => goneNote(event, evidence.datacenters.length > 1)),
+          answers: (one) => servesAgain(evidence, one) || names.answers(one),
+        },
+      );
       onSummary?.(summariseCluster(liveState, lastSaved(evidence.survey)), liveState, evidence);
       if (alert !== null) onAlert(alert, liveState.problems);
     }

@@ -2,23 +2,22 @@
 import { groupBy } from '../../group-by.js';
 import { oncePer } from '../../memo.js';
 import { credibleCopies } from '../../plan/open-work/claims.js';
-import { openAmong, type WorkSummary } from '../../plan/open-work/rules.js';
+import { openAmong, SINGLE_REQUESTS, type WorkSummary } from '../../plan/open-work/rules.js';
 import { visibleIn } from '../../reading.js';
 import { msg } from '../../text/index.js';
-import type { Evidence } from '../evidence.js';
+import { type Evidence, failureOf } from '../evidence.js';
+import { sparesConsul } from '../problems.js';
+import { LEADERLESS } from '../status.js';
 import type { LiveProblem, LiveProblemCode } from '../types.js';
 import type { Cluster } from './rule.js';
 
 /** These restart neither an agent nor Docker. */
 const HARMLESS: readonly WorkSummary['operation'][] = [
+  ...SINGLE_REQUESTS,
   'images',
   'token',
   'keys',
   'consul',
-  'leadership',
-  'start',
-  'stop',
-  'deregister',
   'unknown',
 ];
 
@@ -31,28 +30,50 @@ function mayBeRunning({ state, at }: WorkSummary, { startedAt, datacenters }: Ev
   return Math.abs(Math.max(startedAt, ...answers) - Date.parse(at)) < LOCK_EXCUSES_MS;
 }
 
-/** Returns the nodes that a running change concerns. Its scope, if it has one, lists nodes, hosts or a datacenter. */
-export const nodesBeingChanged = oncePer((evidence: Evidence): ReadonlySet<string> => {
-  const { datacenters, survey } = evidence;
-  const nodes = datacenters.flatMap(({ name: datacenter, planned }) =>
+const plannedIn = ({ datacenters }: Evidence) =>
+  datacenters.flatMap(({ name: datacenter, planned }) =>
     (planned ?? []).map((node) => ({ ...node, datacenter })),
   );
+
+const runningChanges = oncePer((evidence: Evidence): WorkSummary[] => {
+  const nodes = plannedIn(evidence);
   const nodeOn = new Map(nodes.map(({ host, name }) => [host, name]));
-  const records = survey.hosts.map(({ host, health, work }) => ({
+  const records = evidence.survey.hosts.map(({ host, health, work }) => ({
     host,
     node: nodeOn.get(host),
     work: (work ? visibleIn(work) : visibleIn(health)?.work) ?? [],
   }));
   const servers = new Set(nodes.flatMap(({ role, host }) => (role === 'server' ? host : [])));
-  const scopes = openAmong(credibleCopies(records, servers))
-    .filter((work) => mayBeRunning(work, evidence) && !HARMLESS.includes(work.operation))
-    .map(({ scope }) => scope?.split(','));
+  return openAmong(credibleCopies(records, servers)).filter(
+    (work) => mayBeRunning(work, evidence) && !HARMLESS.includes(work.operation),
+  );
+});
+
+/** Returns the nodes that a running change concerns. Its scope, if it has one, lists nodes, hosts or a datacenter. */
+export const nodesBeingChanged = oncePer((evidence: Evidence): ReadonlySet<string> => {
+  const nodes = plannedIn(evidence);
+  const scopes = runningChanges(evidence).map(({ scope }) => scope?.split(','));
   const isChanged = ({ name, host, datacenter }: (typeof nodes)[number]): boolean =>
     scopes.some(
       (scope) => scope === undefined || [name, host, datacenter].some((one) => scope.includes(one)),
     );
   return new Set(nodes.filter(isChanged).map(({ name }) => name));
 });
+
+/** No change takes a host away. */
+const hasLostHost = ({ hosts }: Evidence): boolean => hosts.some(({ login }) => failureOf(login));
+
+/** How long before or after its start a reading can overlap the end of a change, also on a computer with another clock. */
+const OVERLAP_MS = { before: 2000, after: 120_000 };
+
+/** Returns whether a change ran during a reading, so that another reading may find the cluster well. */
+export function overlapsChange(evidence: Evidence): boolean {
+  const hasJustEnded = evidence.survey.hosts.some(({ health }) => {
+    const afterMs = Date.parse(visibleIn(health)?.changedAt ?? '') - evidence.startedAt;
+    return afterMs > -OVERLAP_MS.before && afterMs < OVERLAP_MS.after;
+  });
+  return (hasJustEnded || runningChanges(evidence).length > 0) && !hasLostHost(evidence);
+}
 
 /** What an agent shows between its stop and its return. */
 const AWAY: readonly LiveProblemCode[] = ['container-not-running', 'node-unreachable', 'node-failed'];
@@ -93,4 +114,19 @@ export function withRestartsExcused(
       one.severity === 'error' && !one.expected && !one.diagnosed && !one.reaped && isOfRestart(one);
     return isExcused ? { ...one, severity: 'warning', hint } : one;
   });
+}
+
+/**
+ * Returns whether a problem is no news before a running change has ended. The change itself waits for Consul and reports on it, but knows
+ * nothing of the applications.
+ */
+export function awaitsChange(one: LiveProblem, evidence: Evidence): boolean {
+  const changed = nodesBeingChanged(evidence);
+  if (changed.size === 0 || hasLostHost(evidence)) return false;
+  const isExcusedInstance = one.severity === 'warning' && OF_INSTANCES.includes(one.code);
+  if (sparesConsul(one) || one.container !== undefined) return isExcusedInstance;
+  // A run of another computer may have been killed, which must not hide that writes have stopped.
+  if (LEADERLESS.has(one.code) && one.severity === 'error')
+    return runningChanges(evidence).some(({ state }) => state === 'running');
+  return one.node === undefined || changed.has(one.node) || one.code === 'not-in-topology';
 }

@@ -1,4 +1,5 @@
 /** `raftyard doctor` */
+
 import { existsSync } from 'node:fs';
 import { repairOf } from '../../../../shared/doctor/repairs/index.js';
 import type { Repair } from '../../../../shared/doctor/repairs/types.js';
@@ -10,6 +11,7 @@ import { defined } from '../../../../shared/values/defined.js';
 import type { App } from '../../../cli/app.js';
 import { alreadyExists, writeNew } from '../../../cli/documents.js';
 import { EXIT } from '../../../cli/exit.js';
+import { notePendingEdits } from '../../../cli/pending-edits.js';
 import { type ClusterDiagnosis, diagnoseCluster } from '../diagnose.js';
 import { doctorComputer } from './computer.js';
 import type { Attempt, FixOptions } from './fix.js';
@@ -95,6 +97,7 @@ async function ofCluster(app: App, file: string | undefined, options: DoctorOpti
       }
     : withRepairs(diagnosis);
   const code = show(app, result, { verbose });
+  if (target.kind === 'document') notePendingEdits(app, target.topology);
   const offersMute = result.findings.some(({ severity, mutes }) => severity === 'fault' && mutes);
   if (offersMute && target.kind !== 'document' && !app.json)
     app.out.line(msg`Mutes need a document. To create one, import the cluster${suggest('import')}.`);

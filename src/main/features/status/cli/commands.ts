@@ -4,6 +4,7 @@ import { doctorAdvice } from '../../../cli/doctor-advice.js';
 import { loadTopology } from '../../../cli/documents.js';
 import { EXIT } from '../../../cli/exit.js';
 import { noteOldReleases } from '../../../cli/old-releases.js';
+import { notePendingEdits } from '../../../cli/pending-edits.js';
 import type { VaultOptions } from '../../../cli/vault.js';
 import { kitLines, readKit } from '../../../operations/secrets/cli/kit-status.js';
 import { readStatus } from '../operations.js';
@@ -38,6 +39,7 @@ export async function status(app: App, file: string, { detailedExitcode }: Statu
       app.out.line(line);
   if (!app.json && hasOnlySymptoms(found.problems))
     for (const line of ['', doctorAdvice(app, [file])]) app.out.line(line);
+  notePendingEdits(app, topology);
   noteOldReleases(app);
   if (!found.healthy) return EXIT.failed;
   return detailedExitcode === true && found.warnings.length > 0 ? EXIT.changes : EXIT.good;

@@ -11,6 +11,7 @@ import { msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { AccessContext } from '../../../engine/access/index.js';
 import { type ClusterSecrets, withReadToken } from '../../../engine/index.js';
+import { asApplied } from '../../../engine/lineage/applied.js';
 import { topologyOf } from '../../../engine/state/topology-of.js';
 import type { Outbox, SomeHandlers } from '../../../ipc/gateway.js';
 import type { ClusterOperations } from '../../../operations/cluster.js';
@@ -26,6 +27,8 @@ export class LiveSession {
   #watch: ClusterWatch | null = null;
   #release: (() => void) | null = null;
   #topology: Topology | null = null;
+  /** The applied settings, with the document's nodes: the window shows those that are only drawn as pending. */
+  #observed: Topology | null = null;
   #secrets: ClusterSecrets | undefined | null;
   /** The read token with which the queries last began. */
   #token: string | null = null;
@@ -71,13 +74,13 @@ export class LiveSession {
     const isLive = this.#visibility === 'shown' || (this.#visibility === 'background' && !this.#hasState);
     if (isLive) this.#watch?.resume();
     else this.#watch?.pause();
-    if (isLive || this.#visibility === 'hidden' || this.#topology === null || this.#asking === null) return;
+    if (isLive || this.#visibility === 'hidden' || this.#observed === null || this.#asking === null) return;
     this.#lowRate = new AbortController();
     const { signal } = this.#lowRate;
     this.#meanwhile ??= new BackgroundEvents();
     const timeline = this.#meanwhile;
     // Notifications are left to the watch that the user turns on in the list of clusters.
-    watchAlerts(this.#topology, { ...this.#asking, signal }, () => undefined, {
+    watchAlerts(this.#observed, { ...this.#asking, signal }, () => undefined, {
       names: this.#names,
       onGone: (events) => this.#sendEvents(events),
       onSummary: (_summary, liveState, evidence) => {
@@ -117,6 +120,11 @@ export class LiveSession {
     const { connector, release } = this.#cluster.connections.hold(topology);
     this.#release = release;
     this.#topology = topology;
+    const applied = asApplied(topology);
+    const hasEdits = applied !== topology;
+    this.#observed = hasEdits
+      ? { ...applied, hosts: topology.hosts, datacenters: topology.datacenters }
+      : topology;
     // Read for each query: the vault may be unlocked, and tokens created, during the watch.
     const asking = {
       ...withReadToken({ connector }, () => this.#secrets, { orAnonymous: true }),
@@ -128,12 +136,14 @@ export class LiveSession {
     };
     let sent: LiveState | undefined;
     this.#watch = watchCluster(
-      topology,
+      this.#observed,
       asking,
       {
         onState: (liveState) => {
           // A state of a replaced watch would break the sequence of patches.
           if (turn !== this.#turn) return;
+          if (hasEdits && asApplied(topology) !== applied)
+            return void this.start(text).catch(() => undefined);
           if (sent?.connection === undefined) this.#outbox.send('live:state', liveState);
           else this.#outbox.send('live:patch', patchOf(sent, liveState) ?? { entries: [] });
           sent = liveState;
