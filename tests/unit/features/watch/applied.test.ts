@@ -1,0 +1,69 @@
+/** The version of a document by which `status`, `doctor` and `watch` judge its cluster. */
+import { randomUUID } from 'node:crypto';
+import { expect, it, vi } from 'vitest';
+import { asApplied, readAsApplied } from '../../../../src/main/engine/lineage/applied.js';
+import { LocalRecords } from '../../../../src/main/engine/lineage/local-records.js';
+import { recordIfMatching } from '../../../../src/main/engine/lineage/matching.js';
+import { journalDirectory } from '../../../../src/main/store/paths.js';
+import { readTopology, serialiseTopology } from '../../../../src/shared/topology/index.js';
+import type { Topology } from '../../../../src/shared/topology/types.js';
+import { temporaryFolder } from '../../../support/temporary.js';
+import { threeServers } from '../../plan/fixture.js';
+
+const home = temporaryFolder('raftyard-applied-');
+
+/** Records an apply of three servers. */
+async function deployed(servers = [{ datacenter: 'dc1', addresses: ['192.0.2.1'] }]) {
+  vi.stubEnv('RAFTYARD_HOME', home);
+  const text = serialiseTopology({ ...threeServers(), id: randomUUID() });
+  const topology = readTopology(text).topology as Topology;
+  const at = new Date().toISOString();
+  const lineage = { id: randomUUID(), follows: [], name: topology.name, updated: at, servers };
+  const records = new LocalRecords(journalDirectory(), topology.id);
+  const apply = (number: number, document: string) =>
+    records.markSeen({
+      ...{ number, id: randomUUID(), who: 'ann', at, changed: [], earlier: [] },
+      ...{ clusterId: topology.id, lineage: lineage.id, document },
+    });
+  await records.keep({ lineage, unfinished: false });
+  await apply(1, text);
+  return { topology, lineage, records, apply };
+}
+
+const withoutThird = (topology: Topology): Topology => ({
+  ...topology,
+  hosts: topology.hosts.slice(0, 2),
+  datacenters: topology.datacenters.map((one) => ({ ...one, nodes: one.nodes.slice(0, 2) })),
+});
+
+it('is the applied one until an edit is applied', async () => {
+  const { topology, apply } = await deployed();
+  const edited = withoutThird(topology);
+  expect(asApplied(topology)).toBe(topology);
+  expect(asApplied(edited)).toEqual(topology);
+  await apply(2, serialiseTopology(edited));
+  expect(asApplied(edited)).toBe(edited);
+});
+
+it('has the current expectations and logins, which need no apply', async () => {
+  const { topology } = await deployed();
+  const hosts = topology.hosts.map((host) => ({ ...host, ssh: { ...host.ssh, port: 2222 } }));
+  const local = { hosts, expect: [{ service: 'web' }] };
+  expect(asApplied({ ...topology, ...local, workdir: '/srv/consul' })).toEqual({ ...topology, ...local });
+});
+
+it('is the document itself after a destroy', async () => {
+  const edited = withoutThird((await deployed([])).topology);
+  expect(asApplied(edited)).toBe(edited);
+});
+
+it('is the document itself once the hosts show that another computer has applied', async () => {
+  const { topology, lineage, records } = await deployed();
+  const marked = [{ host: 'docker01', lineage, revision: { number: 2, id: randomUUID() } }];
+  const edited = withoutThird(topology);
+  const judged = await readAsApplied(edited, async (applied) => {
+    await recordIfMatching(applied, records, marked, async () => undefined);
+    return applied;
+  });
+  expect(judged).toBe(edited);
+});
