@@ -207,6 +207,8 @@ const health = z.object({
   lineage: name.exactOptional(),
   /** When the last restore that this host records ended. */
   restoredAt: date.exactOptional(),
+  /** The same for the last change of any kind, by the clock of the computer that ran it. */
+  changedAt: date.exactOptional(),
   /** The host records a server at an address where the document has none. */
   serversMoved: z.literal(true).exactOptional(),
   /** When this host's state file was last changed, if it records the timer. */
