@@ -8,6 +8,7 @@ import type { PlanBuilder } from './builder.js';
 import { PLAN_PARTS } from './capabilities.js';
 import { addAddressChecks } from './cluster/address-checks.js';
 import { addMinQuorum, addSettings } from './cluster/autopilot.js';
+import { settleBootstrapFlags } from './cluster/bootstrap-flags.js';
 import { prepareDatacenter } from './cluster/datacenter.js';
 import { addFailedChecks } from './cluster/failed-checks.js';
 import { addFormerFirewalls } from './cluster/former-firewalls.js';
@@ -373,6 +374,7 @@ export const APPLY = {
   changeExposedKeys: afterExposedTokens(changeAgentKeys),
   repeatFailedChecks,
   ...capability('port-guard'),
+  settleBootstrapFlags: phase(settleBootstrapFlags),
   replaceCa,
   checkReplacement: phase(addExposureCheck),
   moveWorkdirs,

@@ -277,3 +277,27 @@ it('says that the first server of a grown cluster could still elect itself', () 
   ]);
   expect(notes[0]).not.toHaveProperty('harmless');
 });
+
+describe('a single server that gains others', () => {
+  it.each([2, 3])('is recreated last, once all %i vote, and the plan has no note about flags', (count) => {
+    const plan = planApply(servers(count), deployed(servers(1)));
+    const recreations = stepsOfKind(plan, 'container-replace');
+    expect(recreations.map(({ host }) => host)).toEqual(['docker01']);
+    const [recreation] = recreations as [Step];
+    expect(commandOf(recreation).join(' ')).toContain(`-bootstrap-expect ${count}`);
+    const others = plan.steps.filter((step) => step !== recreation);
+    expect(others.filter((step) => !runsAfter(plan, recreation, step))).toEqual([]);
+    expect(plan.issues.map(({ code }) => code)).not.toContain('at-next-re-creation');
+  });
+
+  it('keeps running while a new server cannot be reached', () => {
+    const plan = planApply(servers(3), withUnreachable(deployed(servers(1)), 'docker03'));
+    expect(stepsOfKind(plan, 'container-replace')).toEqual([]);
+  });
+});
+
+it('recreates neither of two servers for a third', () => {
+  const plan = planApply(servers(3), deployed(servers(2)));
+  expect(stepsOfKind(plan, 'container-replace')).toEqual([]);
+  expect(plan.issues.map(({ code }) => code)).not.toContain('at-next-re-creation');
+});

@@ -224,8 +224,8 @@ async function hostFacts(
       orUnread(unread, 'certificate', certificateOn(connection, nodes, containers)),
       orUnread(unread, 'keyring', keyringOn(connection, topology, containers, mounted)),
     ]);
-    // A server has no certificate before TLS is rolled out.
-    if (agent.agent?.tls?.verifyOutgoing !== true) delete unread.certificate;
+    // A server has no certificate before TLS is rolled out, nor has a client that is about to become a server.
+    if (agent.agent?.tls?.verifyOutgoing !== true || !agent.agent.server) delete unread.certificate;
     return { ...agent, ...certificate, ...keyring, unread: { ...unread, ...agent.unread } };
   };
   const [{ all, root, time }, answer, { unread, ...agent }] = await Promise.all([

@@ -2,7 +2,6 @@
 
 import { combined, hooks } from '../../capabilities/contract/index.js';
 import type { OnHost } from '../../capabilities/contract/plan.js';
-import { parseAgentCommand } from '../../consul/index.js';
 import { LAST_STAGE } from '../../desired/index.js';
 import { backupContainerName, CLUSTER_LABEL, CONFIG_LABEL } from '../../desired/labels.js';
 import type { DesiredNode } from '../../desired/types.js';
@@ -132,37 +131,6 @@ const orphans = (
       host: node.host,
       message: msg`${name} belongs to this cluster, but not to any node in the document; destroy removes it`,
     }));
-
-const electsItself = (command: readonly string[] = []): boolean =>
-  parseAgentCommand(command).some(
-    ({ name, value }) =>
-      (name === 'bootstrap' && value !== 'false') || (name === 'bootstrap-expect' && value === '1'),
-  );
-
-/** Returns the issues of a container that is recreated only later. */
-function containerIssues(
-  node: DesiredNode,
-  existing: ContainerFacts | undefined,
-  need: Need,
-): readonly PlanIssue[] {
-  if (need !== 'later') return [];
-  const note = { severity: 'note', code: 'at-next-re-creation', host: node.host } as const;
-  if (electsItself(existing?.command) && !electsItself(node.container.command))
-    return [
-      {
-        ...note,
-        message: msg`${node.node} still has the bootstrap flags of a single server. If it loses its data before its container is next recreated, it starts a second, empty cluster`,
-        hint: msg`Any change that recreates the container corrects the flags, such as another logLimit in the document.`,
-      },
-    ];
-  return [
-    {
-      ...note,
-      harmless: true,
-      message: msg`${node.node}: the bootstrap flags differ from the document; this has no effect until the container is next recreated`,
-    },
-  ];
-}
 
 interface Wanted {
   readonly need: Need;
@@ -320,7 +288,6 @@ export function planNode(
   // Files that a container reads at start stay unchanged while that container stays.
   const services = held === undefined ? servicesNeed(input, options.secrets) : NO_SERVICES;
   serviceIssues(node, facts, existing, adopted, builder);
-  for (const issue of containerIssues(node, existing, need)) builder.issue(issue);
   for (const issue of dataMoveIssues(node, facts, { existing, aside }, need)) builder.issue(issue);
 
   const creating = need === 'run' || need === 'replace';
