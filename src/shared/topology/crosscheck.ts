@@ -167,7 +167,7 @@ function checkJumpCycles(report: Report, hosts: readonly DraftHost[]): void {
   }
 }
 
-function checkServers(report: Report, datacenter: DraftDatacenter, style: string): void {
+function checkServers(report: Report, datacenter: DraftDatacenter, style: string, isSmall: boolean): void {
   const { nodes, path } = datacenter;
   const name = show(datacenter.name ?? '');
   for (const node of nodes) {
@@ -201,6 +201,7 @@ function checkServers(report: Report, datacenter: DraftDatacenter, style: string
   }
   const warn = (code: string, message: Message) =>
     report.add(code, at, message, { severity: 'warning', at: 'key' });
+  if (isSmall) return;
   const n = servers.length;
   if (n === 1) {
     warn(
@@ -356,5 +357,7 @@ export function crossCheck(draft: Draft, report: Report): void {
   checkJumpCycles(report, draft.hosts);
   checkAddresses(report, draft.hosts, nodes);
   checkAdopted(report, draft.hosts, draft.secure);
-  for (const datacenter of draft.datacenters) checkServers(report, datacenter, draft.bootstrap);
+  // One or two hosts cannot have three servers, so there is nothing to correct.
+  const isSmall = nodes.length < 3;
+  for (const datacenter of draft.datacenters) checkServers(report, datacenter, draft.bootstrap, isSmall);
 }

@@ -116,7 +116,7 @@ describe('hosts', () => {
 
   it('advertise loopback only in a cluster of one node', () => {
     const one = serialiseTopology(newTopology({ name: 'c', hosts: [{ name: 'h', address: '127.0.0.1' }] }));
-    expect(codes(one)).toEqual(['few-servers']);
+    expect(codes(one)).toEqual([]);
     expect(only(spoil(['hosts', 0, 'address'], '127.0.0.1'), 'advertise-loopback').path).toEqual([
       'hosts',
       0,
@@ -157,7 +157,7 @@ describe('jump hosts', () => {
 
 describe('servers', () => {
   it.each([
-    [1, ['few-servers']],
+    [1, []],
     [2, ['few-servers']],
     [3, []],
     [4, ['even-servers']],

@@ -18,7 +18,7 @@ describe('the message of a finding', () => {
       '"a" already runs "node1": two agents cannot use the same ports',
       '“a”上已运行“node1”：两个 agent 不能使用相同的端口',
     ]);
-    expect(both(spoil([...NODES, 2], undefined), 'few-servers')).toEqual([
+    expect(both(spoil([...NODES, 2, 'role'], 'client'), 'few-servers')).toEqual([
       '"dc1" has 2 servers: the cluster stops if one fails; with 3 it tolerates one failure',
       '“dc1”只有 2 台 server，任一台故障集群即停止；3 台允许 1 台故障',
     ]);

@@ -28,10 +28,10 @@ describe.each(['one', 'three'] as const)('template %s', (template) => {
     expect(topology).toMatchObject({ hostVariables: true, checkSecrets: true });
   });
 
-  it('plans without warnings, except for risks that the user chose', () => {
+  it('plans without warnings', () => {
     const text = fromTemplate(template, { name: 'shop', addresses: addresses(servers) });
     const warned = readTopology(text).findings.map(({ code }) => code);
-    expect(warned).toEqual(template === 'one' ? ['few-servers'] : []);
+    expect(warned).toEqual([]);
   });
 
   it('is secured by default, unless that is disabled', () => {

@@ -91,6 +91,8 @@ export const RAFT_RULES = [
       leader !== null &&
         quorum?.tolerates === 0 &&
         quorum.voters > 1 &&
+        // Two hosts cannot have a third server, so there is nothing to repair.
+        nodes.length > 2 &&
         problem('quorum-at-risk', place, msg`${name}: losing one more server stops writes`),
       ...nodes
         .filter(
