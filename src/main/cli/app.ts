@@ -16,9 +16,13 @@ import { jsonParts, toJson } from '../../shared/json.js';
 import type { NewClusterQuestion } from '../../shared/live/identity.js';
 import type { IssueCode } from '../../shared/plan/issue-codes.js';
 import { repeatedIssue } from '../../shared/plan/issue-text.js';
+import { isAboutNodeNames } from '../../shared/plan/node-names.js';
+import type { Plan } from '../../shared/plan/types.js';
 import { quote } from '../../shared/shell/quote.js';
 import { withDocument } from '../../shared/text/actions.js';
+import { everyMessageWithHosts, type Hosts } from '../../shared/text/by-host.js';
 import { hostsIn, type Language, type Message, msg, plural, type Text } from '../../shared/text/index.js';
+import { hostsOfNodes } from '../../shared/topology/index.js';
 import type { SshClientName, Topology } from '../../shared/topology/types.js';
 import type { ConnectorPrompts, Consent, HostKeyQuestion } from '../host/types.js';
 import type { ClusterOperations } from '../operations/cluster.js';
@@ -51,6 +55,9 @@ export interface CommonOptions extends VaultOptions {
 }
 
 const WRITTEN_AT_ONCE = 256 * 1024;
+const NO_HOSTS: Hosts = new Map();
+/** These commands describe entries of documents, where a node has its own name. */
+const ABOUT_DOCUMENTS: ReadonlySet<Operation | undefined> = new Set([undefined, 'pull', 'history'] as const);
 
 export class App {
   readonly json: boolean;
@@ -76,6 +83,8 @@ export class App {
   #cluster: Promise<ClusterOperations> | undefined;
   /** What the cluster of the command's first document offers. */
   #offers: Offers | undefined;
+  /** The hosts by which the output names the nodes of the command's only document. */
+  #hosts: Hosts = NO_HOSTS;
 
   constructor(
     readonly io: Io,
@@ -102,18 +111,25 @@ export class App {
   readonly onDocument = (topology: Topology, file: string): void => {
     const offers = offersOf(topology);
     this.documents.set(topology.id, file);
+    const namesHosts = this.documents.size === 1 && !ABOUT_DOCUMENTS.has(this.operation);
+    this.#hosts = namesHosts ? hostsOfNodes(topology) : NO_HOSTS;
     if (this.operation !== undefined) requireOffered(this.operation, offers);
     // An adoption's hints are for the managed cluster, and a watch fits them to each of its clusters.
     if (this.operation !== 'adopt' && this.operation !== 'watch') this.#offers ??= offers;
   };
 
+  /** Notes a plan that is about to be printed. */
+  onPlan(plan: Plan): void {
+    if (isAboutNodeNames(plan)) this.#hosts = NO_HOSTS;
+  }
+
   /** Returns output with only the hints that the command's cluster can follow. */
   readonly #fitted = <T>(value: T): T => withRunnableHints(value, this.#offers);
 
-  /** Like `#fitted`, for text. If the command has read one document, the commands about it name it. */
+  /** Like `#fitted`, for text. If the command has read one document, the commands about it name it, and its nodes are named by their hosts. */
   readonly #readyToCopy = <T>(value: T): T => {
     const [file, ...others] = this.documents.values();
-    const fitted = this.#fitted(value);
+    const fitted = everyMessageWithHosts(this.#fitted(value), this.#hosts);
     return file === undefined || others.length > 0 ? fitted : withDocument(fitted, quote(file));
   };
 

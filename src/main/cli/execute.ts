@@ -37,6 +37,7 @@ export function showPlan(
   { verbose = false, isApplying = false }: Partial<Pick<Detail, 'verbose' | 'isApplying'>>,
 ): void {
   const { plan, rehearsal } = planned;
+  app.onPlan(plan);
   // The checks judge a host for an apply, so they say nothing about other changes.
   const checks = planned.operation === 'apply' ? planned.checks : [];
   const detail = { ...detailOf(app, verbose), isApplying, checks };

@@ -5,7 +5,7 @@ import { byHost, type Hosts } from '../../shared/text/by-host.js';
 
 export { byHost, type Hosts };
 
-/** Hints stay as they are, because their commands and keys of the document take the names of nodes. */
+/** Hints stay as they are, because keys of the document take the names of nodes. */
 export function rowsByHost(rows: readonly ProblemRow[], hosts: Hosts): ProblemRow[] {
   return rows.map((row) => {
     const summary = byHost(row.summary, hosts);

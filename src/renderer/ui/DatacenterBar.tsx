@@ -6,6 +6,7 @@ import { msg } from '../../shared/text/index.js';
 import { useSay } from '../i18n/index.js';
 import { can } from '../stores/connection.js';
 import { agentOf, agentsIn, useDatacenter } from '../stores/datacenter.js';
+import { machineOf } from '../stores/machines.js';
 import styles from './page.module.css';
 
 interface DatacenterBarProps {
@@ -29,7 +30,7 @@ export function DatacenterBar({ liveState, all, asks }: DatacenterBarProps) {
       .filter((entry) => entry.datacenter === group)
       .map(({ node, role }) => ({
         value: node,
-        label: role === 'client' ? say(msg`${node} (client)`) : node,
+        label: role === 'client' ? say(msg`${machineOf(node)} (client)`) : machineOf(node),
       })),
   }));
   return (

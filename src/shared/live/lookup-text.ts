@@ -1,6 +1,16 @@
 /** Messages of a lookup result, for the window and the command line. Pure. */
 
-import { actionsOf, english, firstOf, type Message, msg, plural, suggest, type Text } from '../text/index.js';
+import {
+  actionsOf,
+  asName,
+  english,
+  firstOf,
+  type Message,
+  msg,
+  plural,
+  suggest,
+  type Text,
+} from '../text/index.js';
 import { firstWith } from '../versions/index.js';
 import { DENIED } from './access.js';
 import { REGISTER_HOST_ADDRESS } from './confined-address.js';
@@ -128,7 +138,7 @@ export function noteText(note: LookupNote): Message {
     case 'none-registered':
       return msg`no instance of ${note.service} is registered in ${note.datacenter}`;
     case 'no-such-node':
-      return msg`no node ${note.node} is registered in ${note.datacenter}`;
+      return msg`no node ${asName(note.node)} is registered in ${note.datacenter}`;
     case 'node-any-health':
       return msg`DNS answers for node names regardless of health: ${note.node} may not be alive`;
     case 'access-limited':

@@ -1,5 +1,6 @@
 /** Summary of a plan, shown before its steps. Pure. */
 import {
+  asAgent,
   durationText,
   type Message,
   type MessageValue,
@@ -23,7 +24,7 @@ const MAX_NAMED = 3;
 
 /** Returns `node1, node2`, or `64 agents (node1 … node64)`. */
 const agentsNamed = (names: readonly string[]): MessageValue =>
-  names.length <= MAX_NAMED ? nameList(names) : msg`${names.length} agents (${nameList(names)})`;
+  names.length <= MAX_NAMED ? asAgent(nameList(names)) : msg`${names.length} agents (${nameList(names)})`;
 
 const isOne =
   (...kinds: readonly StepKind[]) =>

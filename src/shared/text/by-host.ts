@@ -1,6 +1,15 @@
 /** Names the machines in a message by their hosts. Pure. */
 import type { Marked } from './kinds.js';
-import { copyOf, isList, isMessage, type Message, type MessageValue, msg, type Text } from './message.js';
+import {
+  copyOf,
+  isList,
+  isMessage,
+  type Message,
+  type MessageValue,
+  mapMessages,
+  msg,
+  type Text,
+} from './message.js';
 
 /** The host of each node. */
 export type Hosts = ReadonlyMap<string, string>;
@@ -14,6 +23,7 @@ function renamed<T extends Text>(text: T, hosts: Hosts, unmarked: (value: string
   const hostOf = (node: string): string => hosts.get(node) ?? node;
   const inMessage = (message: Marked, isNode: boolean): Message => {
     const { kind, template, values } = message;
+    if (kind === 'name') return message;
     const isMarked = isNode || kind === 'node' || kind === 'agent';
     // A name inside a command must stay as it is.
     const mayBeCode = (one: MessageValue): boolean => typeof one === 'string' && template.includes('`');
@@ -35,24 +45,32 @@ function renamed<T extends Text>(text: T, hosts: Hosts, unmarked: (value: string
 export const byHost = <T extends Text>(text: T, hosts: Hosts): T | Message =>
   renamed(text, hosts, (value) => value);
 
+/** The names that Raftyard gives to nodes. Nothing else in a message is named like that. */
+const GENERATED_NAME = /^node\d+$/;
+
 /**
- * Like {@link byHost}, and turns any other value that is a node's name into `docker01 (node1)`. The name stays, because the sentence may be
- * about the name itself. A message that names the host already needs no more.
+ * Like {@link byHost}, and also replaces any other value that is a node's name. A name that a user chose may be that of a service too, so
+ * it stays beside its host: `docker03 (db)`. A message that names the host already needs no more.
  * @param service the service that the message is about, which may be named like a node
  */
 export function withHosts<T extends Text>(text: T, hosts: Hosts, service?: string): T | Message {
   const named = new Set(namesIn(byHost(text, hosts)));
   return renamed(text, hosts, (value) => {
     const host = hosts.get(value);
-    return host === undefined || named.has(host) || value === service ? value : `${host} (${value})`;
+    if (host === undefined || named.has(host) || value === service) return value;
+    return GENERATED_NAME.test(value) ? host : `${host} (${value})`;
   });
 }
+
+/** Applies {@link withHosts} to every message in any data. */
+export const everyMessageWithHosts = <T>(data: T, hosts: Hosts): T =>
+  hosts.size === 0 ? data : (mapMessages(data, (message) => withHosts(message, hosts)) as T);
 
 interface Statement {
   readonly message: Message;
   readonly service?: string | undefined;
 }
 
-/** Applies {@link withHosts} to the messages of problems or findings. Their advice stays, because its commands take the names of nodes. */
+/** Applies {@link withHosts} to the messages of problems or findings. */
 export const allWithHosts = <T extends Statement>(all: readonly T[], hosts: Hosts): T[] =>
   all.map((one) => ({ ...one, message: withHosts(one.message, hosts, one.service) }));

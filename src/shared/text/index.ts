@@ -2,7 +2,7 @@ export { actionsOf, type HintAction, ifManaged, suggest, withoutCommands } from 
 export * from './counts.js';
 export { type EditName, editsIn, offering } from './edits.js';
 export { format, formatAll, type Language, loadLanguage, resolveLanguage } from './format.js';
-export { asAgent, asNode, keepCase } from './kinds.js';
+export { asAgent, asName, asNode, keepCase } from './kinds.js';
 export * from './locale.js';
 export { because, joinReasons, mergeTexts, type NamedText, nameList, patternOf } from './merge.js';
 export {

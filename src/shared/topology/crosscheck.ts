@@ -1,5 +1,7 @@
 /** Validation across fields: duplicates, references, bootstrap flags, addresses. */
+
 import { groupBy } from '../group-by.js';
+import { asName } from '../text/kinds.js';
 import { type Message, msg } from '../text/message.js';
 import {
   canonicalAddress,
@@ -72,7 +74,7 @@ function checkNodeNames(report: Report, nodes: readonly DraftNode[]): void {
       report.warn(
         'node-name-dns',
         [...path, 'name'],
-        msg`DNS cannot look up a node named "${show(name)}": use letters, digits and inner dashes, at most 63 characters`,
+        msg`DNS cannot look up a node named "${asName(show(name))}": use letters, digits and inner dashes, at most 63 characters`,
       );
 }
 

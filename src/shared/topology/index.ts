@@ -18,6 +18,7 @@ export {
 export type { Draft, DraftDatacenter, DraftHost, DraftNode } from './draft.js';
 
 export * from './edits.js';
+export * from './host-names.js';
 export { writtenAt } from './lenient.js';
 export { refuseTooManyPeers } from './peer-limit.js';
 export { type DocumentModel, readModel, readTopology, sshSettings } from './read.js';

@@ -123,7 +123,7 @@ describe('a lookup', () => {
     await onNode1('docker pause consul01');
     try {
       await services.lookUp();
-      await page.getByText('Querying the agent of node1…').waitFor();
+      await page.getByText('Querying the agent of docker01…').waitFor();
       await page.getByTestId('lookup-cancel').click();
       await page.getByTestId('lookup-cancel').waitFor({ state: 'detached', timeout: 5000 });
       await answer.waitFor();

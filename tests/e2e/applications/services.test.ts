@@ -101,7 +101,7 @@ describe('a service', () => {
       /service:shell is critical: .*refused.*was rolled back/,
     );
     await page.getByRole('button', { name: 'Continue past service:shell' }).click();
-    await page.getByText(/^Accepted on node1: the check service:shell/).waitFor({ timeout: 60_000 });
+    await page.getByText(/^Accepted on docker01: the check service:shell/).waitFor({ timeout: 60_000 });
     expect(await plan.ended()).toBe('done');
     expect(await page.getByTestId('verified').textContent()).toMatch(
       /^Verified on 1 agent: 0 service instances/,

@@ -29,9 +29,9 @@ it('names the services and locks that securing a cluster affects', async ({
   await inspector.open('security');
   await page.getByRole('switch', { name: /^Secure/ }).click();
   await plan.make();
-  expect(await plan.issue('single-instance').textContent()).toContain('db on node1');
+  expect(await plan.issue('single-instance').textContent()).toContain('db on docker01');
   expect(await plan.issue('locks-held').textContent()).toContain(
-    'service/db/leader (session “patroni” on node1)',
+    'service/db/leader (session “patroni” on docker01)',
   );
   expect(await plan.issue('acl-denies-registrations').textContent()).toContain('even if they fail: db');
 });

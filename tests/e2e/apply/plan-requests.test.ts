@@ -82,7 +82,7 @@ it('finds a refused login despite an open connection, and continues without that
       await plan.make();
       await page.getByRole('button', { name: 'Continue without docker03' }).click();
       await plan.issue('limited').waitFor(LONG);
-      expect(await plan.heading.textContent()).toBe('Start node2');
+      expect(await plan.heading.textContent()).toBe('Start the agent on docker02');
       expect(await plan.apply()).toBe('done');
     } finally {
       await connection.script(RESTART_SSH);

@@ -360,7 +360,7 @@ describe('servers that cannot start any more', () => {
     await Promise.all(topology.hosts.map(({ name }) => rootScript(topology, name, broken)));
     await plan.make();
     const issue = plan.issue('no-leader');
-    expect(await issue.textContent()).toContain('Remaining: recreate node1, node2, node3');
+    expect(await issue.textContent()).toContain('Remaining: recreate docker01, docker02, docker03');
     // Nothing is planned, so that there is nothing to apply.
     expect(await plan.applyButton.count()).toBe(0);
     const go = page.getByTestId('without-leader');

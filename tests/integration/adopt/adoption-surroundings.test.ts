@@ -157,7 +157,7 @@ it('keeps a container’s CAs and host names, also in an apply from another comp
 
   await machine.run('rm /srv/consul-config/web.hcl');
   const drift = await story.run(2, 'drift');
-  expect(drift).toContain('was deleted, but node1 still has service web');
+  expect(drift).toContain('was deleted, but host01 still has service web');
   await machine.run(/sudo touch \S+/.exec(drift)?.[0] ?? 'false');
   await story.run(0, 'drift');
 

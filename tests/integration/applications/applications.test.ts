@@ -193,7 +193,7 @@ describe('applications', { timeout: 400_000 }, () => {
     const fresh = await token();
     const valid = (): Promise<boolean[]> => Promise.all([old, fresh].map(isValid));
     expect([fresh === old, await valid()]).toEqual([false, [true, true]]);
-    expect(await settled()).toMatch(/early\s+on\s+node2/);
+    expect(await settled()).toMatch(/early\s+on\s+docker02/);
     expect(await command(1, 'app rotate FILE shop --yes')).toContain('is still valid');
     await command(0, `snapshot save FILE --out ${during}`);
     await command(0, `snapshot restore FILE ${before} --replace apps`);
@@ -289,7 +289,7 @@ describe('applications', { timeout: 400_000 }, () => {
     await onClient('docker stop $(docker ps -q)');
     save([]);
     expect(await command(1, 'apply FILE --yes')).toMatch(
-      /Cannot reach the agents on node2.*did not show: Deregister the services of shop/s,
+      /Cannot reach the agents on docker02.*did not show: Deregister the services of shop/s,
     );
     expect([await isValid(secret), await instances('shop')]).toEqual([false, ['far']]);
     await apply();

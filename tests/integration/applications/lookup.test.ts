@@ -167,8 +167,9 @@ describe('a lookup', () => {
     const agent = `curl -fsS -X PUT http://127.0.0.1:8500/v1/agent/service`;
     await rootScript(topology, host, `${agent}/register -d '{"Name": "shop.io", "Port": 22}'`);
     const reasons = {
-      'v9.web.service.consul': 'web is registered on node1, node2, but no instance has the tag v9, only v',
-      'shop.io.service.consul': 'the service shop.io on node1 has a dot in its name',
+      'v9.web.service.consul':
+        'web is registered on docker01, docker02, but no instance has the tag v9, only v',
+      'shop.io.service.consul': 'the service shop.io on docker01 has a dot in its name',
       'webs.service.consul': 'no service webs is registered, but web is',
       'billing.service.consul': 'no service billing is registered in that datacenter',
     };
@@ -232,7 +233,7 @@ describe('maintenance', () => {
       true,
     );
     const done = await maintain(...one, '--yes');
-    expect([done.code, done.stdout.trim()]).toEqual([0, 'web-1 on node1 is in maintenance']);
+    expect([done.code, done.stdout.trim()]).toEqual([0, 'web-1 on docker01 is in maintenance']);
     const found = await asked('web', silent('web-1'));
     expect(why(found, 'web-1')).toBe('it is in maintenance: disk change');
     // The exit code also reports that no instance is left.
@@ -251,11 +252,11 @@ describe('maintenance', () => {
     expect(status.problems.join('\n')).not.toContain('web-1');
     expect(status.problems.join('\n')).toContain('web-2');
     expect((await maintain('--node', 'node1', '--service', 'web', '--off')).stdout.trim()).toBe(
-      'web-1 on node1 is out of maintenance',
+      'web-1 on docker01 is out of maintenance',
     );
     await asked('web', answering('web-1'));
     const again = await maintain('--node', 'node1', '--service', 'web', '--off');
-    expect([again.code, again.stdout.trim()]).toEqual([0, 'web-1 on node1 is not in maintenance']);
+    expect([again.code, again.stdout.trim()]).toEqual([0, 'web-1 on docker01 is not in maintenance']);
     expect((await raftyard('lookup', file, 'web')).code).toBe(0);
   });
 

@@ -202,7 +202,7 @@ it('does not rely on hung instances that still count as passing', async () => {
 it('is no problem for status, and puts the instance back when the program is killed', async () => {
   const id = await started('--wait 600 web touch /tmp/never', 'has left DNS');
   const status = await computer.unlocked('status', computer.file);
-  expect(status.text).toContain('node3 is redeploying web');
+  expect(status.text).toContain('docker03 is redeploying web');
   expect(status.code, status.text).toBe(0);
   const containers = await computer.unlocked('containers', computer.file, '--node', 'node3');
   expect(containers.text).toContain(':8087: redeploying');

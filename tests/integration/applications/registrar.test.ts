@@ -452,7 +452,7 @@ describe('the command line', () => {
     await resolvesTo('strict', instances);
     await expect
       .poll(async () => (await lookup('strict')).text, { timeout: 60_000 })
-      .toMatch(/node2:bare:8080 on node2 fails its check.* SERVICE_CHECK_HTTP_HOST/);
+      .toMatch(/node2:bare:8080 on docker02 fails its check.* SERVICE_CHECK_HTTP_HOST/);
 
     // The agent has counted a request as failed when it sends the next one.
     await on(

@@ -116,9 +116,11 @@ it('goes back when a check does not return, leaves the next agent alone, and exi
 
   const { code, output, fewest } = await watchingWeb(apply({ ...documentWith(BLOCKED), clientsAtOnce: 1 }));
 
-  expect(output).toMatch(/on node2 have not recovered: the check service:web is critical: HTTP GET \S+ 403/);
+  expect(output).toMatch(
+    /on docker02 have not recovered: the check service:web is critical: HTTP GET \S+ 403/,
+  );
   expect(output).toContain('The change was rolled back, and nothing fails any more');
-  expect(output).toMatch(/Lost or released while node2 changed: .*tied/);
+  expect(output).toMatch(/Lost or released while docker02 changed: .*tied/);
   expect({ code, fewest }).toEqual({ code: 1, fewest: 1 });
   expect(await containerIds(base)).toEqual(containers);
   expect(await passing('web')).toBe(2);
@@ -128,7 +130,7 @@ it('goes back when a check does not return, leaves the next agent alone, and exi
 it('restores the services of both clients when an edited check fails after the first reload', async () => {
   const { code, output, fewest } = await watchingWeb(apply(documentWith(CHANGED, '/v1/mistyped')));
 
-  expect(output).toMatch(/node\d was not changed: the run has stopped at node\d/);
+  expect(output).toMatch(/docker0\d was not changed: the run has stopped at docker0\d/);
   expect({ code, fewest }).toEqual({ code: 1, fewest: 1 });
   expect(await passing('web')).toBe(2);
   expect((await apply(documentWith(CHANGED))).code).toBe(0);
@@ -158,8 +160,8 @@ it('names the regression of an interrupted run, and leaves the next agent alone'
 
   const { code, output } = await apply(documentWith(BLOCKED));
 
-  expect(output).toContain('An earlier run ended before the applications on node2');
-  expect(output).toMatch(/on node2 have not recovered: the check service:web is critical/);
+  expect(output).toContain('An earlier run ended before the applications on docker02');
+  expect(output).toMatch(/on docker02 have not recovered: the check service:web is critical/);
   expect(output).not.toContain('nightly');
   expect({ code, passing: await passing('web') }).toEqual({ code: 1, passing: 1 });
 });
@@ -167,7 +169,7 @@ it('names the regression of an interrupted run, and leaves the next agent alone'
 it('continues past a regression that the user names', async () => {
   const { code, output } = await apply(documentWith(BLOCKED), '--continue-past', 'service:web');
 
-  expect(output).toMatch(/Accepted on node\d.*node\d: the check service:web is critical/);
+  expect(output).toMatch(/Accepted on docker0\d.*docker0\d: the check service:web is critical/);
   expect(code).toBe(0);
   expect([await keptOn('docker02'), await keptOn('docker03')]).toEqual(['', '']);
 });

@@ -176,14 +176,14 @@ describe('three secured servers', { timeout: 600_000 }, () => {
   const stop = (host: string): Promise<string> => rootScript(life.plain, host, 'docker kill $(docker ps -q)');
 
   it('follows a log across a restart', async () => {
-    const logs = start('logs', life.file, 'node1', '-f', '--tail', '1');
+    const logs = start('logs', life.file, 'docker01', '-f', '--tail', '1');
     let printed = '';
     logs.stdout.on('data', (chunk) => {
       printed += chunk;
     });
     try {
       await until('the last line of the log', 60_000, async () => printed !== '');
-      await run(0, 'restart', life.file, 'node1', ...life.unlock);
+      await run(0, 'restart', life.file, 'docker01', ...life.unlock);
       await until('the start in the log', 60_000, async () => printed.includes('Consul agent running'));
     } finally {
       logs.kill();
@@ -191,10 +191,10 @@ describe('three secured servers', { timeout: 600_000 }, () => {
     const all = await run(0, 'logs', life.file, '--tail', '2');
     expect(
       all
-        .match(/^node\d(?= \| )/gm)
+        .match(/^docker0\d(?= \| )/gm)
         ?.sort()
         .join(' '),
-    ).toBe('node1 node1 node2 node2 node3 node3');
+    ).toBe('docker01 docker01 docker02 docker02 docker03 docker03');
   });
 
   it('delays a restart until the quorum allows it', async () => {

@@ -116,7 +116,7 @@ describe('hosts without Docker', () => {
     const file = documentWith('');
     const { code, stdout, stderr } = await raftyard('apply', file, '--install-docker', '--yes');
     expect(code, stdout + stderr).toBe(0);
-    expect(stdout).toMatch(/Install Docker Engine \(docker\.io\).*Starts node1, node2/s);
+    expect(stdout).toMatch(/Install Docker Engine \(docker\.io\).*Starts the agents on docker01, docker02/s);
     expect(await engine()).toBe(before);
     expect((await raftyard('status', file)).code).toBe(0);
     const again = await raftyard('apply', file, '--install-docker', '--yes');

@@ -273,7 +273,7 @@ it('says over SSH what a token hides, and asks before maintenance if it cannot s
     (read) => (read.includes('/health/') ? '500' : undefined),
     () => overSsh(64, 'maintenance', ...on),
   );
-  expect(failed).toContain('Could not check whether node1');
+  expect(failed).toContain('Could not check whether docker01');
 });
 
 it('reads encrypted snapshots and those on a host', async () => {

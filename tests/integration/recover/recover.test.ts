@@ -97,9 +97,9 @@ describe('three servers, of which two are gone', () => {
 
   it('recover with the remaining server, which keeps its data and a backup copy', async () => {
     await loseQuorum();
-    const { code, stdout, stderr } = await raftyard('recover', file, '--yes', '--gone', 'node2', 'node3');
+    const { code, stdout, stderr } = await raftyard('recover', file, '--yes', '--gone', ...LOST);
     expect({ code, stdout, stderr }).toMatchObject({ code: 0 });
-    expect(stdout).toMatch(/node1 has the longest Raft log \(last index \d+\)/);
+    expect(stdout).toMatch(/docker01 has the longest Raft log \(last index \d+\)/);
     expect(existsSync(/A snapshot of dc1 is saved in (.+?\.snap)\./.exec(stdout)?.[1] ?? ''), stdout).toBe(
       true,
     );

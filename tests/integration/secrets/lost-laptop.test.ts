@@ -193,7 +193,7 @@ describe('a cluster whose latest secrets are lost', { timeout: 300_000 }, () => 
     const { before, savedSince, pending } = JSON.parse(stdout.trimEnd().split('\n').at(-1) ?? '');
     expect({ before, pending }).toEqual({ before: first, pending: undefined });
     expect(keyCountOf(await readSnapshot(savedSince[0]))).toBe(2);
-    expect(text).toMatch(/after the interruption is no longer in Consul.*new certificate: node2/);
+    expect(text).toMatch(/after the interruption is no longer in Consul.*new certificate: docker02/);
     expect(text).not.toContain('accept a former one');
     expect((await managing(dee, (api) => api.autopilotConfiguration()))?.values.maxTrailingLogs).toBe(777);
     await expectFinished(dee);

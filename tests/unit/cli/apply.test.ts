@@ -102,7 +102,7 @@ describe('apply', () => {
     const kinds = (): string[] => (applied.at(-1)?.steps ?? []).map(({ action }) => action.kind);
     const run = (...argv: string[]) =>
       raftyard(['apply', document, '--yes', ...argv], fakeIo(), cluster({ facts }));
-    expect((await run()).stdout).toMatch(/recreate node1, node2, node3[\s\S]*--without-leader shop/);
+    expect((await run()).stdout).toMatch(/recreate docker01, docker02, docker03[\s\S]*--without-leader shop/);
     expect(kinds()).not.toContain('container-replace');
     applied.length = 0;
     const other = await run('--without-leader', 'ship');

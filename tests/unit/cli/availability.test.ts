@@ -193,11 +193,12 @@ describe('status', () => {
   const left = problem('node-left', { ...place, node: 'n1' }, msg`n1 has left`);
 
   it.each([
-    ['managed', ['raftyard apply FILE', 'raftyard logs FILE n1']],
-    ['imported', ['raftyard logs FILE n1']],
-    ['address', []],
-  ] as const)('prints the remedies that the %s document can run', async (kind, commands) => {
-    expect((await run(kind, 'status FILE', [left])).output.match(/(?<=Try: ).*/g) ?? []).toEqual(commands);
+    ['managed', ['raftyard apply FILE', 'raftyard logs FILE n1'], 'h1'],
+    ['imported', ['raftyard logs FILE n1'], 'n1'],
+    ['address', [], 'n1'],
+  ] as const)('prints the remedies that the %s document can run', async (kind, commands, machine) => {
+    const printed = commands.map((command) => command.replace('n1', machine));
+    expect((await run(kind, 'status FILE', [left])).output.match(/(?<=Try: ).*/g) ?? []).toEqual(printed);
     expect(JSON.parse((await run(kind, 'status FILE --json', [left])).output).problems[0].remedies).toEqual(
       commands,
     );
@@ -207,7 +208,7 @@ describe('status', () => {
     const split = problem('split-servers', place, msg`split`);
     const check = problem('check-critical', { ...place, service: 'my web' }, msg`failing`);
     expect((await run('managed', 'status FILE', [left, split, check])).output.match(/(?<=Try: ).*/g)).toEqual(
-      ['raftyard logs FILE n1', "raftyard lookup FILE 'my web' --datacenter dc1"],
+      ['raftyard logs FILE h1', "raftyard lookup FILE 'my web' --datacenter dc1"],
     );
   });
 

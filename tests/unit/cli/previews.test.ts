@@ -5,10 +5,14 @@ import { problem } from '../../../src/shared/live/index.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
+import { withHosts } from '../../../src/shared/text/by-host.js';
 import { english, msg, renderMessages } from '../../../src/shared/text/index.js';
+import { hostsOfNodes } from '../../../src/shared/topology/index.js';
 import { RELEASES_AS_OF } from '../../../src/shared/versions/index.js';
 import { applied, bare, cluster, connectors, document, done, reset, topology } from './fake-cluster.js';
 import { fakeIo, fakeServices, raftyard } from './fake-io.js';
+
+const hosts = hostsOfNodes(topology);
 
 beforeEach(reset);
 
@@ -37,11 +41,11 @@ describe('plan', () => {
     const ran = await raftyard(['plan', document, '--verbose'], fakeIo(), cluster());
     expect(ran.code).toBe(0);
     const { steps } = planApply(topology, bare);
-    for (const { title } of steps) expect(ran.stdout).toContain(english(title));
+    for (const { title } of steps) expect(ran.stdout).toContain(english(withHosts(title, hosts)));
     const one = await raftyard(['plan', document, '--host', 'docker02'], fakeIo(), cluster());
     for (const { host, title } of steps)
-      if (host === 'docker02') expect(one.stdout).toContain(english(title));
-    expect(one.stdout).not.toContain('Start server node3');
+      if (host === 'docker02') expect(one.stdout).toContain(english(withHosts(title, hosts)));
+    expect(one.stdout).not.toContain('Start server docker03');
     const detailed = await raftyard(['plan', document, '--detailed-exitcode'], fakeIo(), cluster());
     expect(detailed.code).toBe(2);
     const same = await raftyard(

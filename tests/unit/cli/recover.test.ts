@@ -45,7 +45,7 @@ beforeEach(() => {
 
 describe('recover', () => {
   it('asks for each missing server by name, then for the plan, and names the copies', async () => {
-    const ran = await recover(['node2', 'node3', 'y']);
+    const ran = await recover(['docker02', 'node3', 'y']);
     expect(ran.code, ran.stderr).toBe(0);
     expect(ran.io.questions.map((question) => question.includes('type its name'))).toEqual([
       true,
@@ -66,6 +66,7 @@ describe('recover', () => {
   it.each([
     ['a yes', ['y']],
     ['another name', ['node2', 'node2']],
+    ['another host', ['docker01', 'docker03']],
     ['nothing', []],
   ])('treats %s as no', async (_what, answers) => {
     const ran = await recover(answers, '--yes');
@@ -76,8 +77,8 @@ describe('recover', () => {
   it('needs the names as options without a terminal: --yes is not enough', async () => {
     const unsaid = await recover(null, '--yes', '--gone', 'node3');
     expect([unsaid.code, applied.length]).toEqual([1, 0]);
-    expect(unsaid.stdout).toContain('node2 is unreachable');
-    expect((await recover(null, '--yes', '--gone', 'node2', 'node3')).code).toBe(0);
+    expect(unsaid.stdout).toContain('docker02 is unreachable');
+    expect((await recover(null, '--yes', '--gone', 'docker02', 'node3')).code).toBe(0);
     expect(applied).toHaveLength(1);
   });
 });

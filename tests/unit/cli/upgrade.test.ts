@@ -103,7 +103,7 @@ describe('upgrade', () => {
       cluster({ first: adopted }),
     );
     expect([ran.code, done]).toEqual([1, []]);
-    expect(ran.stderr).toContain('does not upgrade them: node1 runs Consul 1.8.7');
+    expect(ran.stderr).toContain('does not upgrade them: docker01 runs Consul 1.8.7');
     expect(ran.stderr).toContain('remove one container at a time');
     expect(readFileSync(file, 'utf8')).toContain('hashicorp/consul:1.8.7');
   });
@@ -136,10 +136,10 @@ describe('upgrade', () => {
     );
     expect(done.at(-1)).toBe('1.10.12 with 1.10.12 in the document');
     expect(old.code).toBe(1);
-    expect(old.stderr).toContain('not all agents run Consul 1.10.12: node1 runs Consul 1.8.7');
+    expect(old.stderr).toContain('not all agents run Consul 1.10.12: docker01 runs Consul 1.8.7');
     const silent = await asked(({ agent: _agent, ...found }) => found);
     expect(silent.code).toBe(1);
-    expect(silent.stderr).toContain('node1 does not respond');
+    expect(silent.stderr).toContain('docker01 does not respond');
     expect(old.stdout + silent.stdout + old.stderr + silent.stderr).not.toMatch(
       /runs Consul 1\.10\.12(,| a)/,
     );

@@ -11,7 +11,7 @@ import { applicationWarnings, verifiedLine } from '../../../shared/run/applicati
 import { causesOf, hostStates, NOT_STARTED, RETRY_HINT } from '../../../shared/run/causes.js';
 import { tallyText } from '../../../shared/run/tally.js';
 import { pendingLines } from '../../../shared/settled/pending.js';
-import { changesIn, durationText, msg, nameList, type Text } from '../../../shared/text/index.js';
+import { asNode, changesIn, durationText, msg, nameList, type Text } from '../../../shared/text/index.js';
 import type { ApplySummary, ProgressEvent, StepState } from '../../engine/types.js';
 import type { App } from '../app.js';
 import { type Lane, laneLines, type StepEvent } from './lanes.js';
@@ -269,7 +269,7 @@ export function summaryLines(raw: ApplySummary, steps: Plan['steps'], style: Sty
     const ms = summary.quorumMs?.[datacenter];
     const took =
       ms === undefined ? '' : `, ${say(msg`${durationText(ms)} after the first container was created`)}`;
-    lines.push(`${datacenter}: ${style('green', 'leader')} ${style('bold', leader)}${took}`);
+    lines.push(`${datacenter}: ${style('green', 'leader')} ${style('bold', asNode(leader))}${took}`);
   }
   return lines;
 }

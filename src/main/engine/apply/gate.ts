@@ -11,7 +11,7 @@ import {
   whyUnsafeToLeave,
   whyUnsafeToStop,
 } from '../../../shared/settled/conditions.js';
-import { msg, type Text } from '../../../shared/text/index.js';
+import { asAgent, msg, type Text } from '../../../shared/text/index.js';
 import { addressOf, compareVersions, parseVersion } from '../../../shared/values/index.js';
 import type { ConsulApi, Self } from '../../consul/client.js';
 import { Absent } from '../../consul/refusals.js';
@@ -111,7 +111,7 @@ export async function waitUntilSafeToStop(
   if (reason === null) return;
   throw new RaftyardError(
     'quorum-not-reached',
-    msg`${node} was not stopped because the cluster needs it: ${reason}`,
+    msg`${asAgent(node)} was not stopped because the cluster needs it: ${reason}`,
     {
       host: context.connection.host.name,
       hint: msg`Restore the other servers first; then apply again.`,
@@ -262,11 +262,15 @@ export async function waitForAgentHealthy(
     return found;
   });
   if (reason === null) return;
-  throw new RaftyardError('quorum-not-reached', msg`${node} was restarted and has not recovered: ${reason}`, {
-    host: context.connection.host.name,
-    hint: msg`Check its log. Nothing else in the cluster was changed; apply again when it is healthy.`,
-    retryable: true,
-  });
+  throw new RaftyardError(
+    'quorum-not-reached',
+    msg`${asAgent(node)} was restarted and has not recovered: ${reason}`,
+    {
+      host: context.connection.host.name,
+      hint: msg`Check its log. Nothing else in the cluster was changed; apply again when it is healthy.`,
+      retryable: true,
+    },
+  );
 }
 
 /**

@@ -3,7 +3,7 @@ import { RaftyardError } from '../../../shared/errors.js';
 import { restartedNodes } from '../../../shared/operations/restart/scope.js';
 import type { RestartTarget } from '../../../shared/plan/operation-data/restart.js';
 import { quote } from '../../../shared/shell/quote.js';
-import { msg } from '../../../shared/text/index.js';
+import { asAgent, msg } from '../../../shared/text/index.js';
 import { refusePeerList } from '../../engine/agents/peer-list.js';
 import {
   type Action,
@@ -42,7 +42,7 @@ async function inspectAgain(
     return inspected;
   throw new RaftyardError(
     'plan-outdated',
-    msg`${node} was not stopped: its Consul version or its dependent units have changed since the plan`,
+    msg`${asAgent(node)} was not stopped: its Consul version or its dependent units have changed since the plan`,
     {
       host: connection.host.name,
       hint: msg`Plan again, review the plan, and apply it.`,

@@ -5,11 +5,13 @@ import { msg } from '../../../shared/text/index.js';
 import type { Topology } from '../../../shared/topology/index.js';
 import { supplyCertificate } from '../../commands/keys.js';
 import { useSay } from '../../i18n/index.js';
+import { machineOf } from '../../stores/machines.js';
 
 /** Asks for a node, and then for the files of its certificate. */
 export function SupplyCertificate({ topology }: { readonly topology: Topology }) {
   const label = useSay()(msg`Import certificate for…`);
   const agents = tlsAgents(topology, () => imageFamily(topology.image));
+  const nodes = agents.flatMap((agent) => certificateOf(agent)?.node ?? []);
   return (
     <Select
       size="xs"
@@ -18,7 +20,7 @@ export function SupplyCertificate({ topology }: { readonly topology: Topology })
       aria-label={label}
       placeholder={label}
       value={null}
-      data={agents.flatMap((agent) => certificateOf(agent)?.node ?? [])}
+      data={nodes.map((node) => ({ value: node, label: machineOf(node) }))}
       onOptionSubmit={supplyCertificate}
     />
   );

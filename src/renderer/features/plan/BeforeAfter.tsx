@@ -1,8 +1,8 @@
 import { ArrowRight } from 'lucide-react';
 import type { PlannedNode, PlanRequest } from '../../../shared/plan/request/types.js';
-import { type Message, msg } from '../../../shared/text/index.js';
-import { useSay } from '../../i18n/index.js';
+import { asNode, type Message, msg } from '../../../shared/text/index.js';
 import { ClusterMap } from '../../ui/ClusterMap.js';
+import { useSayByHost } from './by-host.js';
 import styles from './head.module.css';
 
 /** Draws the nodes before and after a plan. A new cluster has only the second picture. */
@@ -21,13 +21,14 @@ export function BeforeAfter({ before, after }: NonNullable<PlanRequest['nodes']>
 }
 
 function Picture({ title, nodes }: { readonly title: Message; readonly nodes: readonly PlannedNode[] }) {
-  const say = useSay();
+  const say = useSayByHost();
+  const byHost = nodes.map((node) => ({ ...node, name: say(asNode(node.name)) }));
   return (
     <div className={styles.picture}>
       <span className={styles.caption} aria-hidden>
         {say(title)}
       </span>
-      <ClusterMap label={say(title)} nodes={nodes} />
+      <ClusterMap label={say(title)} nodes={byHost} />
     </div>
   );
 }

@@ -1,10 +1,10 @@
 import { Fragment, type PropsWithChildren, useMemo } from 'react';
 import type { Plan } from '../../../shared/plan/types.js';
 import { msg, nameList } from '../../../shared/text/index.js';
-import { useSay } from '../../i18n/index.js';
 import { useRun } from '../../stores/run.js';
 import { Dot } from '../../ui/parts.js';
 import { withCode } from '../../ui/with-code.js';
+import { useSayByHost } from './by-host.js';
 import { TONE } from './HostFilter.js';
 import { type HostLine, hostLines, optInHosts } from './host-lines.js';
 import styles from './plan.module.css';
@@ -13,7 +13,7 @@ import { laneState, STEP_STATES } from './steps.js';
 
 /** Says what a plan does to each host, and offers the alternatives for busy ones. */
 export function HostLines({ plan }: { readonly plan: Plan }) {
-  const say = useSay();
+  const say = useSayByHost();
   const lines = useMemo(() => hostLines(plan), [plan]);
   const [optInHost] = useMemo(() => optInHosts(plan), [plan]);
   const optIn = plan.issues.find(({ code }) => code === 'dns-opt-in');
@@ -31,7 +31,7 @@ export function HostLines({ plan }: { readonly plan: Plan }) {
 
 /** During the run, a line shows its host's failed or current step instead. A host without changes has a line only then. */
 function Line({ hosts, changes, steps, children }: PropsWithChildren<HostLine>) {
-  const say = useSay();
+  const say = useSayByHost();
   const state = useRun((run) => laneState(steps, run.steps));
   const shown = state === 'failed' ? 'failed' : 'running';
   const current = useRun((run) => steps.find(({ id }) => run.steps[id]?.state === shown));

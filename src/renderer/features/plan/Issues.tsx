@@ -7,7 +7,6 @@ import type { IssueCode } from '../../../shared/plan/issue-codes.js';
 import { statementsOf } from '../../../shared/plan/request/notes.js';
 import type { PlanIssue } from '../../../shared/plan/types.js';
 import { english, type Message, msg, nameList, plural } from '../../../shared/text/index.js';
-import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { documentName, useDocument } from '../../stores/document.js';
@@ -19,6 +18,7 @@ import { ErrorNote, TaskProgress } from '../../ui/parts.js';
 import { useSentence } from '../../ui/problem-text.js';
 import { SimilarFindings } from '../../ui/SimilarFindings.js';
 import { withCode } from '../../ui/with-code.js';
+import { useByHost, useSayByHost } from './by-host.js';
 import { issueGroups } from './issue-groups.js';
 import { PortChoices } from './PortChoices.js';
 import styles from './plan.module.css';
@@ -62,7 +62,7 @@ interface IssuesProps {
 
 /** Lists the issues of a plan, most severe first. */
 export function Issues({ view, only, isAside, label }: IssuesProps) {
-  const say = useSay();
+  const say = useSayByHost();
   const groups = issueGroups(view).filter(([issue]) => only(issue));
   if (groups.length === 0) return null;
   const reviewed = view.operation === 'adoption' ? groups.filter(([one]) => one.severity === 'confirm') : [];
@@ -91,7 +91,7 @@ export function Issues({ view, only, isAside, label }: IssuesProps) {
 
 /** Confirms all warnings of an adoption together. */
 function Review({ groups }: { readonly groups: readonly (readonly PlanIssue[])[] }) {
-  const say = useSay();
+  const say = useSayByHost();
   const { confirmed, confirm, phase } = useRun();
   const keys = groups.flat().map(issueKey);
   const given = new Set(confirmed);
@@ -136,8 +136,8 @@ const portsToChoose = ({ code, ports }: PlanIssue) =>
   code === 'public-ports-needed' && ports?.length !== 0 ? ports : undefined;
 
 function IssueRow({ issue, others, children }: IssueProps & { readonly children: ReactNode }) {
-  const say = useSay();
-  const sentence = useSentence();
+  const say = useSayByHost();
+  const sentence = useByHost(useSentence());
   const Icon = ICON[issue.severity];
   // A choice replaces the hint that offers the same.
   const choices = useRun(({ view }) => (view?.operation === 'apply' ? portsToChoose(issue) : undefined));
@@ -184,7 +184,7 @@ function confirmationLabel(
 }
 
 function IssueChoice({ issue, others }: IssueProps) {
-  const say = useSay();
+  const say = useSayByHost();
   const { confirmed, confirm, plan, options, phase, summary, view } = useRun();
   const topology = useDocument((state) => state.model.topology);
   const busy = phase !== 'idle';
@@ -305,7 +305,7 @@ interface TypedNameProps {
 
 /** Requires a typed name before planning a change that is too risky for a checkbox. */
 function TypedName({ name, label, id, disabled, go }: TypedNameProps) {
-  const say = useSay();
+  const say = useSayByHost();
   const [typed, setTyped] = useState('');
   return (
     <Form ready={typed === name} className={styles.typed} onSubmit={() => void go(typed)}>
@@ -331,7 +331,7 @@ function TypedName({ name, label, id, disabled, go }: TypedNameProps) {
 
 /** For hosts that cannot reach the registry: the Docker on this computer pulls the image once, and it is copied through SSH. */
 function FetchImage({ disabled }: { readonly disabled: boolean }) {
-  const say = useSay();
+  const say = useSayByHost();
   const { plan, options, view } = useRun();
   const { running, note, error, run, cancel } = useTask('fetch');
   const fetch = async (): Promise<void> => {

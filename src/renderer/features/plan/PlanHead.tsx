@@ -5,7 +5,6 @@ import { tallyText } from '../../../shared/run/tally.js';
 import { durationText, msg, plural } from '../../../shared/text/index.js';
 import { askAdoption } from '../../commands/connection.js';
 import { actionLabel, runDisplayedPlan } from '../../commands/plan-action.js';
-import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useNow } from '../../lib/now.js';
 import { useDocument } from '../../stores/document.js';
@@ -13,6 +12,7 @@ import { canApply, isDestructive, isPending, issueKey, unconfirmed, useRun } fro
 import { ActionButton } from '../../ui/buttons.js';
 import { RehearsalReport, TwinDialog } from '../../ui/Twin.js';
 import { permissionsOf } from './attention.js';
+import { useSayByHost } from './by-host.js';
 import { MAX_BUTTONS } from './HostFilter.js';
 import styles from './head.module.css';
 import { issueGroups } from './issue-groups.js';
@@ -41,7 +41,7 @@ function Rehearse({ plan }: { readonly plan: string }) {
 
 /** Shows what a plan is for and its count, with its buttons or its progress. */
 export function PlanHead({ view, onDiscard }: { readonly view: PlanView; onDiscard(): void }) {
-  const say = useSay();
+  const say = useSayByHost();
   const run = useRun();
   const text = useDocument((state) => state.text);
   const applying = run.phase === 'applying';

@@ -7,13 +7,13 @@ import { isHousekeeping, isRisky, type Section, sectionsOf } from '../../../shar
 import type { Plan } from '../../../shared/plan/types.js';
 import type { StepState } from '../../../shared/run/types.js';
 import { durationText, hostsIn, moreSimilar, msg, nameList, stepsIn } from '../../../shared/text/index.js';
-import { useSay } from '../../i18n/index.js';
 import { useNow } from '../../lib/now.js';
 import { useRun } from '../../stores/run.js';
 import type { StepRun } from '../../stores/step-run.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { ErrorNote } from '../../ui/parts.js';
 import { withCode } from '../../ui/with-code.js';
+import { useSayByHost } from './by-host.js';
 import { HostFilter } from './HostFilter.js';
 import { laneState, lanesOf, progressOf, runsOf, STEP_STATES } from './steps.js';
 import styles from './steps.module.css';
@@ -49,7 +49,7 @@ function Phase({
   readonly section: Section;
   readonly alone: boolean;
 }) {
-  const say = useSay();
+  const say = useSayByHost();
   const steps = useMemo(() => groups.flatMap((group) => group.steps), [groups]);
   const state = useRun((run) => laneState(steps, run.steps));
   const shown = useRun(
@@ -114,7 +114,7 @@ export function StateIcon({ state }: { readonly state: StepState | 'planned' }) 
 
 /** Shows a step of one or several hosts: its progress and, on demand, the change and its commands. A risky step always shows the change. */
 function StepCard({ group }: { readonly group: StepGroup }) {
-  const say = useSay();
+  const say = useSayByHost();
   const { steps, cases, notes, risk } = group;
   const [first] = steps;
   const byId = useRun(useShallow((state) => runsOf(steps, state.steps)));
@@ -175,7 +175,7 @@ function StepCard({ group }: { readonly group: StepGroup }) {
 
 /** Shows what changes; if hosts differ, on which ones. */
 function Cases({ cases }: { readonly cases: readonly StepCase[] }) {
-  const say = useSay();
+  const say = useSayByHost();
   return cases.map((one) => {
     if (one.change === null) return null;
     const before = say(one.change.before);
@@ -208,7 +208,7 @@ function Time({ runs }: { readonly runs: readonly StepRun[] }) {
 }
 
 function Details({ group, output }: { readonly group: StepGroup; readonly output: string }) {
-  const say = useSay();
+  const say = useSayByHost();
   const { steps, cases } = group;
   const [first] = steps;
   const before = say(first.before);

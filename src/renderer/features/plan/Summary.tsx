@@ -13,7 +13,6 @@ import { pendingLines } from '../../../shared/settled/pending.js';
 import { durationText, msg, nameList } from '../../../shared/text/index.js';
 import { planGoingBack } from '../../commands/commands.js';
 import { runDisplayedPlan } from '../../commands/plan-action.js';
-import { useSay } from '../../i18n/index.js';
 import { useDocument, validTopology } from '../../stores/document.js';
 import { machineOf } from '../../stores/machines.js';
 import { canApply, isDestructive, useRun } from '../../stores/run.js';
@@ -21,6 +20,7 @@ import { ActionButton } from '../../ui/buttons.js';
 import { HintButtons } from '../../ui/HintButtons.js';
 import { ErrorNote } from '../../ui/parts.js';
 import { withCode } from '../../ui/with-code.js';
+import { useSayByHost } from './by-host.js';
 import { ImageAlternatives } from './Issues.js';
 import { NextSteps } from './NextSteps.js';
 import styles from './plan.module.css';
@@ -52,7 +52,7 @@ const resultLabels = (name: string) => ({
 
 /** Shows the result of a run: time to quorum, where everything runs and, on failure, what failed and how to continue. */
 export function Summary({ summary, view }: { readonly summary: ApplySummary; readonly view: PlanView }) {
-  const say = useSay();
+  const say = useSayByHost();
   const { plan } = view;
   const destroyed = plan.kind === 'destroy';
   const causes = causesOf(plan.steps, summary.failed);
@@ -159,7 +159,7 @@ export function Summary({ summary, view }: { readonly summary: ApplySummary; rea
 
 /** Shows the error that stopped the run before its first step, with the matching next action. */
 export function RunError({ error }: { readonly error: ErrorEnvelope }) {
-  const say = useSay();
+  const say = useSayByHost();
   const run = useRun();
   const text = useDocument((state) => state.text);
   if (error.code === 'cancelled')

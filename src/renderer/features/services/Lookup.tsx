@@ -22,6 +22,7 @@ import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { offers, useCan } from '../../stores/connection.js';
 import { agentOf, useDatacenter } from '../../stores/datacenter.js';
+import { machineOf } from '../../stores/machines.js';
 import { ActionButton } from '../../ui/buttons.js';
 import { PathLine } from '../../ui/DatacenterBar.js';
 import { Form } from '../../ui/dialogs.js';
@@ -95,7 +96,7 @@ export function LookupPanel({ liveState }: { readonly liveState: LiveState }) {
             ? say(msg`Following the path from ${from.host}…`)
             : asked === null
               ? say(msg`Querying a server of ${about ?? ''}…`)
-              : say(msg`Querying the agent of ${asked}…`))}
+              : say(msg`Querying the agent of ${machineOf(asked)}…`))}
       </p>
       {error !== null ? (
         <ErrorNote error={error} />

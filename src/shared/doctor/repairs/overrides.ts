@@ -3,7 +3,7 @@
  * would be a guess. A later file replaces values and appends to lists, but a flag beats every file. Source: Consul's agent/config/builder.go
  */
 import { settingsOf } from '../../consul/option-keys.js';
-import { type Message, msg } from '../../text/index.js';
+import { asAgent, type Message, msg } from '../../text/index.js';
 import { backUp, controlOf, line, printLines, word, writePrivate } from './commands.js';
 import { byCommands, type HostAgent, type Site } from './site.js';
 import type { Repair, RepairStep } from './types.js';
@@ -117,10 +117,12 @@ export function reconfigure(
     const control = controlOf(agent);
     if (control !== undefined && (!site.mayVote(agent) || agent === spared?.agent)) {
       const restart = [...control.stop, ...control.start];
-      return [{ host, purpose: msg`Reconfigure and restart ${node}`, commands: [...commands, ...restart] }];
+      return [
+        { host, purpose: msg`Reconfigure and restart ${asAgent(node)}`, commands: [...commands, ...restart] },
+      ];
     }
     later.push(
-      site.mayVote(agent) ? neededNote(agent) : msg`Then restart ${node} in the way you started it.`,
+      site.mayVote(agent) ? neededNote(agent) : msg`Then restart ${asAgent(node)} in the way you started it.`,
     );
     return [{ host, purpose: msg`Reconfigure ${node}`, commands }];
   });

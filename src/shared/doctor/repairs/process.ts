@@ -1,5 +1,5 @@
 /** Repairs of an agent that does not run, or runs into a limit. */
-import { msg } from '../../text/index.js';
+import { asAgent, msg } from '../../text/index.js';
 import { backUp, controlOf, line, onProcess, printLines, reload, startUnit, word } from './commands.js';
 import { OVERRIDE_NOTE, override } from './overrides.js';
 import { byCommands, byOperation, type HostAgent, type Repairer } from './site.js';
@@ -15,13 +15,15 @@ function startCommands(agent: HostAgent): readonly string[] | undefined {
 export const start: Repairer = (site) => {
   const { names, faulty, evidence } = site;
   const [first] = faulty;
-  const title = msg`Start ${names}`;
+  const title = msg`Start ${asAgent(names)}`;
   if (faulty.length === 1 && first?.runtime.managed === true && evidence.inspection.target === 'document')
     return byOperation(title, { kind: 'start', node: first.node });
   if (site.managed) return byOperation(title, { kind: 'apply' });
   const steps = faulty.flatMap((agent): RepairStep[] => {
     const commands = startCommands(agent);
-    return commands === undefined ? [] : [{ host: agent.host, purpose: msg`Start ${agent.node}`, commands }];
+    return commands === undefined
+      ? []
+      : [{ host: agent.host, purpose: msg`Start ${asAgent(agent.node)}`, commands }];
   });
   return steps.length === 0 ? undefined : byCommands(title, steps);
 };
@@ -49,7 +51,7 @@ export const stopAwaiting: Repairer = (site) => {
   const [agent] = site.faulty;
   const control = agent && controlOf(agent);
   if (agent?.runtime.unit === undefined || control === undefined) return undefined;
-  const title = msg`Let systemd start ${agent.node} without waiting for it`;
+  const title = msg`Let systemd start ${asAgent(agent.node)} without waiting for it`;
   const isNeeded = site.needs(agent);
   const commands = [
     ...overrideUnit(agent.runtime.unit, 'type', 'Type=simple'),
@@ -78,7 +80,7 @@ export const raiseFileLimit: Repairer = (site) => {
       runtime.managed
         ? msg`To keep the limit after a restart, set the host’s runtime.openFiles in the document.`
         : container === undefined
-          ? msg`To keep the limit after a restart, start ${node} with ${`ulimit -n ${limit}`}.`
+          ? msg`To keep the limit after a restart, start ${asAgent(node)} with ${`ulimit -n ${limit}`}.`
           : msg`To keep the limit after a restart, recreate the container ${container} with ${`--ulimit nofile=${limit}`}.`,
     ]);
   const commands = [
@@ -118,6 +120,6 @@ export const reloadCertificate: Repairer = (site) => {
   const { node, host } = agent;
   if (site.managed) return byOperation(msg`Restart agent ${node}`, { kind: 'restart', node });
   const commands = reload(agent);
-  const title = msg`Reload ${node}`;
+  const title = msg`Reload ${asAgent(node)}`;
   return commands && byCommands(title, [{ host, purpose: title, commands }]);
 };

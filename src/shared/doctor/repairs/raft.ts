@@ -5,7 +5,7 @@
 import { byRaftCluster } from '../../live/server-sets.js';
 import { peersJson } from '../../plan/cluster/outage.js';
 import { visibleIn } from '../../reading.js';
-import { msg } from '../../text/index.js';
+import { asAgent, msg } from '../../text/index.js';
 import { addressOf, endpoint, quorumOf, sameAddress } from '../../values/index.js';
 import {
   type Control,
@@ -51,12 +51,12 @@ function controlled(agents: readonly Agent[]): Server[] | undefined {
 
 const stopping = ({ host, node, stop }: Server): RepairStep => ({
   host,
-  purpose: msg`Stop ${node}`,
+  purpose: msg`Stop ${asAgent(node)}`,
   commands: stop,
 });
 const starting = ({ host, node, start }: Server): RepairStep => ({
   host,
-  purpose: msg`Start ${node}`,
+  purpose: msg`Start ${asAgent(node)}`,
   commands: start,
 });
 

@@ -1,5 +1,5 @@
 /** Repairs that change a setting of unmanaged agents. */
-import { msg } from '../../text/index.js';
+import { asName, msg } from '../../text/index.js';
 import { addressBytes, addressOf, ipFamily, isLoopback, parseEndpoint } from '../../values/index.js';
 import { reconfigure, type Settings, sets } from './overrides.js';
 import { type Agent, type HostAgent, isOnHost, type Repairer, type Site } from './site.js';
@@ -134,7 +134,7 @@ export const rename: Repairer = (site) => {
   const name = `${agent.settings.nodeName}-${agent.settings.advertise.replace(/\W+/g, '-')}`;
   return reconfigure(
     site,
-    msg`Rename the agent on ${agent.host} to ${name}`,
+    msg`Rename the agent on ${agent.host} to ${asName(name)}`,
     [[agent, { node_name: name }]],
     [msg`Any unique name will do. Its token and certificate must allow it.`],
   );

@@ -2,7 +2,7 @@ import { PENDING } from '../../live/evidence.js';
 import { mergedMembers } from '../../live/merge.js';
 import { placeOf, serverAt } from '../../live/server-place.js';
 import { visibleIn } from '../../reading.js';
-import { msg } from '../../text/index.js';
+import { asName, msg } from '../../text/index.js';
 import {
   type Agent,
   atAgent,
@@ -181,7 +181,7 @@ const renamed: CauseRule = (c) =>
         ...(now.id !== old.id && { likely: true }),
         datacenter,
         node,
-        message: msg`the agent at ${now.address} is now named ${now.name}, and its old name ${node} remains as a failed member`,
+        message: msg`the agent at ${now.address} is now named ${asName(now.name)}, and its old name ${asName(node)} remains as a failed member`,
         targets: [node],
         evidence: [observed(host, c.at, msg`${node} and ${now.name} have the same address`)],
         // With the same ID, the agent may refuse to join until its old name is gone.

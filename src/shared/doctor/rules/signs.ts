@@ -1,5 +1,5 @@
 /** Causes that only an agent's own words show, because the other side or its files could not be read. */
-import { type Message, msg } from '../../text/index.js';
+import { asName, type Message, msg } from '../../text/index.js';
 import { addressOf, bracketed, sameAddress } from '../../values/index.js';
 import type { FaultCode } from '../codes.js';
 import {
@@ -36,7 +36,7 @@ const SIGNS: readonly (readonly [FaultCode, RegExp, (node: string) => Message])[
     (node) => msg`${node} and the agents that it joins are in different datacenters`,
   ],
   ['node-id-duplicate', SAME_ID, (node) => msg`${node} has the same node ID as another agent`],
-  ['node-name-duplicate', SAME_NAME, (node) => msg`${node} has the same name as another agent`],
+  ['node-name-duplicate', SAME_NAME, (node) => msg`${asName(node)} has the same name as another agent`],
   [
     'node-id-differs',
     /is reserved by node/,

@@ -7,7 +7,7 @@ import { fullDiskEffects } from '../../live/rules/disks.js';
 import { FREE_DOCKER_SPACE } from '../../plan/checks/vitals.js';
 import { isDiskFull, lacksInodes } from '../../probes/disk.js';
 import { visibleIn } from '../../reading.js';
-import { keepCase, type Message, msg } from '../../text/index.js';
+import { asAgent, keepCase, type Message, msg } from '../../text/index.js';
 import { addressOf, parseEndpoint } from '../../values/index.js';
 import type { Observation } from '../types.js';
 import {
@@ -229,7 +229,9 @@ function whyDown(c: Case, agent: Agent): Cause | undefined {
   );
   return atAgent(c, agent, {
     code: 'agent-stopped',
-    message: isKilled ? msg`${node} was killed, and is not running` : msg`${node} is stopped`,
+    message: isKilled
+      ? msg`${asAgent(node)} was killed, and is not running`
+      : msg`${asAgent(node)} is stopped`,
     evidence: [...evidence, ...(signal ? [observed(agent.host, signal.at, signal.text)] : [])],
   });
 }
@@ -243,7 +245,7 @@ function neverReady(c: Case, agent: Agent): Cause | undefined {
   return atAgent(c, agent, {
     code: 'start-timeout',
     message: keepCase(
-      msg`systemd stops ${node} after its start timeout: an agent that joins nobody never reports its start`,
+      msg`systemd stops ${asAgent(node)} after its start timeout: an agent that joins nobody never reports its start`,
     ),
     evidence: [
       saw(agent, msg`${runtime.unit ?? node} has Type=notify, and the agent has no retry_join`),

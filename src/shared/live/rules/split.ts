@@ -3,7 +3,7 @@ import { oncePer } from '../../memo.js';
 import { hasReturned, WIPE_HINT } from '../../plan/cluster/gone.js';
 import { pendingGone } from '../../plan/cluster/peer-lists.js';
 import { visibleIn } from '../../reading.js';
-import { type Message, msg, suggest } from '../../text/index.js';
+import { asName, type Message, msg, suggest } from '../../text/index.js';
 import { answers, type Evidence } from '../evidence.js';
 import { bestReading, mergedMembers } from '../merge.js';
 import { problem } from '../problems.js';
@@ -31,7 +31,7 @@ export function lostServerHint({ evidence }: Cluster, datacenter: string, name: 
   const gone = [...goneServers(evidence).values()].findLast(({ node }) => node === name);
   const members = gone && seen && mergedMembers(seen);
   if (!members || members.some((one) => one.name === name && one.id !== gone.id)) return undefined;
-  return msg`${name} was declared permanently lost in the recovery of ${gone.since}, and must not start with the data from before it. Move it to another host in the document.`;
+  return msg`${asName(name)} was declared permanently lost in the recovery of ${gone.since}, and must not start with the data from before it. Move it to another host in the document.`;
 }
 
 const setsIn = ({ evidence }: Cluster) => visibleIn(evidence.survey.serverSets) ?? [];

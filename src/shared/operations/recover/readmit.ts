@@ -14,7 +14,7 @@ import { addRevokeAgain } from '../../plan/security/revoke-again.js';
 import { isBlank } from '../../plan/server-data.js';
 import type { PlanIssue } from '../../plan/types.js';
 import { commandLine } from '../../shell/quote.js';
-import { type Message, msg, suggest } from '../../text/index.js';
+import { asName, type Message, msg, suggest } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { openValues } from './begun.js';
 
@@ -152,7 +152,7 @@ export function addReadmissions(
         severity: 'warning',
         code: 'id-unknown',
         host,
-        message: msg`${host} may still record the returned servers as lost. Move ${node} to another host, and remove ${host} from the document`,
+        message: msg`${host} may still record the returned servers as lost. Move ${asName(node)} to another host, and remove ${host} from the document`,
       });
     const led = desiredOn(site.topology, site.facts).find((node) =>
       taken.some(({ host, agent }) => host === node.host && agent?.leader),

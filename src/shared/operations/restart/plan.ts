@@ -11,7 +11,7 @@ import { finishPlan } from '../../plan/plan.js';
 import { snapshotWords } from '../../plan/snapshot-words.js';
 import type { Plan, PlanIssue } from '../../plan/types.js';
 import { commandLine } from '../../shell/quote.js';
-import { firstOf, msg, suggest } from '../../text/index.js';
+import { asAgent, firstOf, msg, suggest } from '../../text/index.js';
 import { allNodes, type Topology } from '../../topology/index.js';
 import { defined } from '../../values/defined.js';
 import { addressOf, sameAddress } from '../../values/index.js';
@@ -102,7 +102,7 @@ function addRestart(
 const anywayIssue = ({ node, datacenter }: Turn): PlanIssue => ({
   severity: 'confirm',
   code: 'restart-anyway',
-  message: msg`${node.name} is restarted even if ${datacenter.name} loses quorum`,
+  message: msg`${asAgent(node.name)} is restarted even if ${datacenter.name} loses quorum`,
 });
 
 /** Returns the turns that an unfinished restart of all agents has done, and that nothing has undone. */

@@ -1,5 +1,5 @@
 /** Hosts from which a plan removes the old agent of a node that has moved to another host. */
-import { msg } from '../../text/index.js';
+import { asName, msg } from '../../text/index.js';
 import { allNodes } from '../../topology/index.js';
 import type { Topology } from '../../topology/types.js';
 import type { PlanBuilder } from '../builder.js';
@@ -24,8 +24,8 @@ export function noteOldHosts(builder: PlanBuilder, topology: Topology): void {
       host,
       node,
       message: split
-        ? msg`The removals on ${host} do not affect ${node} on ${current}`
-        : msg`${node} has moved to ${current}: only its leftovers on ${host} are removed`,
+        ? msg`The removals on ${host} do not affect ${asName(node)} on ${current}`
+        : msg`${asName(node)} has moved to ${current}: only its leftovers on ${host} are removed`,
     });
   }
 }

@@ -2,7 +2,7 @@
 
 import type { DesiredNode } from '../../desired/types.js';
 import { commandLine } from '../../shell/quote.js';
-import { type Message, msg } from '../../text/index.js';
+import { asAgent, type Message, msg } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { addressOf, canonicalAddress } from '../../values/index.js';
 import type { PlanBuilder } from '../builder.js';
@@ -170,7 +170,7 @@ export function writesStop(builder: PlanBuilder, nodes: readonly DesiredNode[], 
     );
     const [first, second] = new Set(stopped);
     if (first === undefined) continue;
-    const away = second === undefined ? first : msg`${first} or ${second}`;
+    const away = second === undefined ? asAgent(first) : msg`${asAgent(first)} or ${asAgent(second)}`;
     builder.issue({
       severity: 'confirm',
       code: 'writes-stop',

@@ -1,5 +1,5 @@
 /** The nodes that a plan adds, moves, removes or starts. */
-import { msg, namesOr } from '../../text/index.js';
+import { asAgent, msg, namesOr } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { OLD_HOST } from '../cluster/old-hosts.js';
 import { agentsByRole } from '../outline.js';
@@ -105,7 +105,7 @@ export function membershipOf({ topology, plan: { steps, issues }, applied }: Pla
         (which) => msg`Change the address of ${which}`,
       ),
       ...aboutAgents(nodesOf(onlyInWan), (which) => msg`Change the WAN address of ${which}`),
-      ...aboutAgents(started, (which) => msg`Start ${which}`),
+      ...aboutAgents(started, (which) => msg`Start ${asAgent(which)}`),
     ],
     /** Nodes that need no other description. */
     described: new Set([...added, ...movedFrom.keys(), ...otherRole, ...nodesOf(readdressed)]),

@@ -2,7 +2,7 @@
 import type { DesiredNode } from '../../desired/index.js';
 import { isFromNextCa } from '../../desired/next-ca.js';
 import { commandLine } from '../../shell/quote.js';
-import { msg } from '../../text/index.js';
+import { asAgent, msg } from '../../text/index.js';
 import type { Lane, PlanBuilder } from '../builder.js';
 import type { ContainerFacts, ReachableFacts } from '../facts.js';
 import type { NodeWork } from '../host/work.js';
@@ -77,8 +77,8 @@ export function addClientRestarts(
       { kind: 'container-restart', name: existing.name, ...(optional ? { unlessBack: true } : {}) },
       {
         title: optional
-          ? msg`Restart ${node.node} unless it reconnects by itself`
-          : msg`Restart ${node.node} with its new certificates`,
+          ? msg`Restart ${asAgent(node.node)} unless it reconnects by itself`
+          : msg`Restart ${asAgent(node.node)} with its new certificates`,
         before: msg`it cannot connect to the servers`,
         after: msg`connected, with a valid certificate`,
         risk: 'medium',

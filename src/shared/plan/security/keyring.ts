@@ -7,7 +7,7 @@ import { imageFamily } from '../../consul/index.js';
 import { GOSSIP_KEY, GOSSIP_KEY_NEXT, primaryDatacenter, secretPlaceholder } from '../../desired/index.js';
 import { CLUSTER_LABEL } from '../../desired/labels.js';
 import { commandLine } from '../../shell/quote.js';
-import { msg, plural, suggest } from '../../text/index.js';
+import { asAgent, msg, plural, suggest } from '../../text/index.js';
 import { canonicalAddress } from '../../values/index.js';
 import type { PlanBuilder } from '../builder.js';
 import { agentsOf } from '../cluster/migration.js';
@@ -248,6 +248,6 @@ export function warnOfQueuedRequests(builder: PlanBuilder, draft: Draft): void {
     code: 'keyring-queued',
     node: only.node,
     message: msg`${only.node} is the only agent, so a removed gossip key can reappear when another node joins`,
-    hint: msg`Restart ${only.node} before you add a node.`,
+    hint: msg`Restart ${asAgent(only.node)} before you add a node.`,
   });
 }

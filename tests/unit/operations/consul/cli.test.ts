@@ -73,9 +73,9 @@ it('merges the logs of all nodes by time, and names the one that is missing', as
   };
   const services = fakeServices({ createConnector: () => connector });
   const { code, stdout, stderr } = await raftyard(['logs', open], fakeIo(), services);
-  expect([code, stdout]).toEqual([1, 'node1 | first\nnode2 | second\nnode1 | third\n']);
-  expect(stderr).toContain('cannot read the log of node3: no route to the host');
-  expect(await raftyard(['logs', open, 'node2'], fakeIo(), services)).toMatchObject({
+  expect([code, stdout]).toEqual([1, 'docker01 | first\ndocker02 | second\ndocker01 | third\n']);
+  expect(stderr).toContain('cannot read the log of docker03: no route to the host');
+  expect(await raftyard(['logs', open, 'docker02'], fakeIo(), services)).toMatchObject({
     code: 0,
     stdout: 'second\n',
   });

@@ -13,7 +13,8 @@ import { RaftyardError } from '../../../../shared/errors.js';
 import { levelOf } from '../../../../shared/probes/reach.js';
 import { reachText } from '../../../../shared/probes/reach-text.js';
 import { commandLine } from '../../../../shared/shell/quote.js';
-import { msg } from '../../../../shared/text/index.js';
+import { asNode, msg } from '../../../../shared/text/index.js';
+import { nodeMeant } from '../../../../shared/topology/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import { endpoint } from '../../../../shared/values/index.js';
 import type { App } from '../../../cli/app.js';
@@ -71,14 +72,14 @@ function hostLines(host: HostContainers, file: string, style: Style): string[] {
   );
   const lines = table(rows.map(({ cells }) => cells));
   return [
-    `${style('cyan', host.host)}  ${host.node}`,
+    style('cyan', host.host),
     ...rows.map(({ container }, index) => painted(lines[index] ?? '', container, style)),
     ...(rows.length === 0 && host.problem === undefined
       ? [`  ${style('dim', msg`No application containers`)}`]
       : []),
     ...say(host.stale).flatMap(({ id, name, address, port, reason }) => [
       `  ${style('yellow', msg`stale:`)} ${name} → ${endpoint(address, port)}. ${reason}`,
-      `    ${commandLine(['raftyard', 'containers', file, '--node', host.node, '--deregister', id])}`,
+      `    ${commandLine(['raftyard', 'containers', file, '--node', say(asNode(host.node)), '--deregister', id])}`,
     ]),
     ...gatewayNotes(host).map((note) => `  ${style('yellow', msg`remark:`)} ${say(note)}`),
     ...(host.problem === undefined ? [] : [`  ${style('red', msg`problem:`)} ${say(host.problem)}`]),
@@ -91,7 +92,8 @@ async function deregister(
   id: string,
   options: ContainersOptions,
 ): Promise<number> {
-  const { node, yes } = options;
+  const { yes } = options;
+  const node = nodeMeant(topology, options.node);
   if (node === undefined) throw new RaftyardError('usage', msg`--deregister requires --node`);
   app.requireConfirmable(yes, 'containers --deregister');
   if (yes !== true && !(await app.confirm(msg`Deregister ${id} on ${node}?`))) throw declined();
@@ -108,7 +110,7 @@ export async function containers(app: App, file: string, options: ContainersOpti
   if (options.deregister !== undefined) return await deregister(app, topology, options.deregister, options);
   const found = await listContainers(await app.cluster(), topology, {
     signal: app.signal,
-    node: options.node,
+    node: nodeMeant(topology, options.node),
   });
   if (app.json) app.result<'containers'>(found);
   else

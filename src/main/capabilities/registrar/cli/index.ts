@@ -11,7 +11,7 @@ export function addContainersCommand(program: Command, act: Act): void {
         .template,
     )
     .addArgument(documentArgument())
-    .option('--node <node>', msg`List only this node’s host`.template)
+    .option('--node <node>', msg`List only this host, or this node’s host`.template)
     .option('--all', msg`Also list Raftyard’s own containers`.template)
     .option(
       '--deregister <id>',

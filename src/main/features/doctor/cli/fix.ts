@@ -1,10 +1,12 @@
 /** `raftyard doctor --fix`: runs the repairs that Raftyard can run, the most fundamental first. */
+
 import { repairOf } from '../../../../shared/doctor/repairs/index.js';
 import { isSameFinding } from '../../../../shared/doctor/repairs/outcome.js';
 import type { Repair, RepairOutcome } from '../../../../shared/doctor/repairs/types.js';
 import type { Finding } from '../../../../shared/doctor/types.js';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { type Message, msg } from '../../../../shared/text/index.js';
+import { nodeMeant, type Topology } from '../../../../shared/topology/index.js';
 import type { App } from '../../../cli/app.js';
 import { type ExecuteOptions, previewChange, runChange } from '../../../cli/execute.js';
 import { declined } from '../../../cli/exit.js';
@@ -43,6 +45,7 @@ const VERIFYING = msg`Diagnosing again, for up to a minute…`;
 /** Returns the repair's targets if the user names them all. `--yes` names none. */
 async function confirmGone(
   app: App,
+  topology: Topology,
   { title, gone }: Repair,
   options: FixOptions,
 ): Promise<readonly string[] | undefined> {
@@ -53,9 +56,10 @@ async function confirmGone(
     );
     return undefined;
   }
-  for (const name of unnamed)
-    if ((await app.askText(msg`If ${name} is permanently lost, type its name:`))?.trim() !== name)
-      return undefined;
+  for (const name of unnamed) {
+    const typed = (await app.askText(msg`If ${name} is permanently lost, type its name:`))?.trim();
+    if (typed !== name && nodeMeant(topology, typed) !== name) return undefined;
+  }
   return gone;
 }
 
@@ -113,6 +117,7 @@ function choiceOf({ choices = [] }: Repair, keep: string) {
 /** Raftyard gives up no side itself: it prints the commands for the one that the user chooses. */
 async function showSides(
   app: App,
+  topology: Topology,
   repair: Repair,
   snapshots: readonly string[],
   options: FixOptions,
@@ -127,7 +132,7 @@ async function showSides(
   const keep =
     options.keep ?? (asks ? (await app.askText(msg`Which side keeps its data (${names})?`))?.trim() : '');
   if (!keep) return app.notify(msg`For the commands that keep one side, add --keep with one of ${names}.`);
-  for (const line of stepLines(choiceOf(repair, keep).steps, app.style))
+  for (const line of stepLines(choiceOf(repair, nodeMeant(topology, keep)).steps, app.style))
     (app.json ? app.err : app.out).line(line);
 }
 
@@ -138,13 +143,21 @@ const verdictOf = ({ result, title }: Attempt): Message =>
     failed: msg`This repair did not finish: ${title}`,
   })[result];
 
+const withNodesMeant = (topology: Topology, options: FixOptions): FixOptions => ({
+  ...options,
+  ...(options.gone && { gone: options.gone.map((name) => nodeMeant(topology, name)) }),
+  ...(options.keep && { keep: nodeMeant(topology, options.keep) }),
+});
+
 /** Returns the last diagnosis. Stops after a repair that did not work. @throws the errors of the repairs; RaftyardError cancelled */
 export async function fix(
   app: App,
   target: DoctorTarget,
   first: ClusterDiagnosis,
-  options: FixOptions,
+  given: FixOptions,
 ): Promise<{ readonly diagnosis: ClusterDiagnosis; readonly attempts: readonly Attempt[] }> {
+  const { topology } = first;
+  const options = withNodesMeant(topology, given);
   let diagnosis = first;
   const attempts: Attempt[] = [];
   const ran: Message[] = [];
@@ -173,7 +186,7 @@ export async function fix(
       if (change !== undefined && !app.json) await previewChange(app, examination.topology, options, change);
       continue;
     }
-    const gone = await confirmGone(app, repair, options);
+    const gone = await confirmGone(app, topology, repair, options);
     if (gone === undefined) continue;
     const outcome = await carryOut(
       app,
@@ -191,7 +204,7 @@ export async function fix(
     attempts.push(attempt);
     diagnosis = outcome.examination;
     if (choices === undefined) app.notify(verdictOf(attempt));
-    else await showSides(app, repair, outcome.snapshots, options);
+    else await showSides(app, topology, repair, outcome.snapshots, options);
     if (outcome.result !== 'repaired') break;
   }
   if (unused.size > 0)

@@ -1,6 +1,6 @@
 import { toEnvelope } from '../../../../shared/errors.js';
-import { msg } from '../../../../shared/text/index.js';
-import { allNodes } from '../../../../shared/topology/index.js';
+import { asNode, msg } from '../../../../shared/text/index.js';
+import { allNodes, nodeMeant } from '../../../../shared/topology/index.js';
 import type { App } from '../../../cli/app.js';
 import { loadTopology } from '../../../cli/documents.js';
 import { EXIT } from '../../../cli/exit.js';
@@ -12,7 +12,7 @@ export interface LogsOptions {
   readonly tail: number;
 }
 
-/** `raftyard logs FILE [NODE | HOST/CONTAINER] [-f]`: exit code 1 if a log could not be read. */
+/** `raftyard logs FILE [HOST | HOST/CONTAINER] [-f]`: exit code 1 if a log could not be read. */
 export async function logs(
   app: App,
   file: string,
@@ -20,14 +20,15 @@ export async function logs(
   { follow = false, tail }: LogsOptions,
 ): Promise<number> {
   const topology = await loadTopology(file);
-  const widest = Math.max(0, ...allNodes(topology).map((one) => one.node.name.length));
+  const hostOf = (name: string): string => app.style.say(asNode(name));
+  const widest = Math.max(0, ...allNodes(topology).map((one) => hostOf(one.node.name).length));
   const prefix = (name: string): string =>
-    node === undefined ? `${app.style('cyan', pad(name, widest))} | ` : '';
+    node === undefined ? `${app.style('cyan', pad(hostOf(name), widest))} | ` : '';
   // Stop following when the reader is gone, as after `| head`.
   const closed = new AbortController();
   app.io.raw.stdout.once('error', () => closed.abort());
   const complete = await readLogs(await app.cluster(), topology, {
-    node,
+    node: nodeMeant(topology, node),
     tail,
     follow,
     signal: AbortSignal.any([app.signal, closed.signal]),

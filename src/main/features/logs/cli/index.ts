@@ -9,7 +9,7 @@ export function addLogsCommand(program: Command, act: Act): void {
     .command('logs')
     .description(msg`Print the logs of agents or of a container`.template)
     .addArgument(documentArgument())
-    .argument('[node]', msg`Node name, or HOST/CONTAINER (default: all nodes)`.template)
+    .argument('[node]', msg`A host or its node, or HOST/CONTAINER (default: all nodes)`.template)
     .option('-f, --follow', msg`Follow the log output, including across restarts`.template)
     .option(
       '-n, --tail <lines>',

@@ -2,6 +2,7 @@ import { RaftyardError } from '../../../../shared/errors.js';
 import { hasDomain, hostNameIn } from '../../../../shared/live/lookup-name.js';
 import type { PathOrigin } from '../../../../shared/live/lookup-path.js';
 import { msg } from '../../../../shared/text/index.js';
+import { nodeMeant } from '../../../../shared/topology/index.js';
 import { durationMs } from '../../../../shared/values/index.js';
 import type { App } from '../../../cli/app.js';
 import { loadTopology } from '../../../cli/documents.js';
@@ -61,7 +62,7 @@ export async function lookup(
   const from = originOf(options);
   const topology = await loadTopology(file);
   const cluster = await app.cluster();
-  const where = { node: options.node, about: options.datacenter };
+  const where = { node: nodeMeant(topology, options.node), about: options.datacenter };
   const found = await cluster.open(
     topology,
     (access) => {

@@ -21,7 +21,7 @@ export function addLookupCommand(program: Command, act: Act): void {
       msg`Test from this host or container: resolve the name there and connect to each instance; exit code 1 if either fails`
         .template,
     )
-    .option('--node <node>', msg`Node to query (default: a healthy server)`.template)
+    .option('--node <node>', msg`Host or node to query (default: a healthy server)`.template)
     .option('--datacenter <name>', msg`Datacenter to query if the name does not include one`.template)
     .option(
       '--min-healthy <n>',

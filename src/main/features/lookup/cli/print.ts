@@ -20,7 +20,7 @@ import {
   pathVerdict,
   type TracedPath,
 } from '../../../../shared/live/lookup-path.js';
-import { durationText, msg, type Rendered } from '../../../../shared/text/index.js';
+import { asNode, durationText, msg, type Rendered } from '../../../../shared/text/index.js';
 import { type Style, table } from '../../../cli/print/style.js';
 
 const LEFT_OUT = {
@@ -41,7 +41,7 @@ function instanceLines(instance: Rendered<ExplainedInstance>, hasDns: boolean, s
   const why = reasonsOf(instance).map(({ text, of }) => style.say(msg`${LEFT_OUT[of]}: ${text}`));
   const mark = instanceMark(instance, hasDns, style);
   const [first = ''] = table([
-    [instance.node, instance.id, endpointText(instance), instance.tags.join(', ')],
+    [style.say(asNode(instance.node)), instance.id, endpointText(instance), instance.tags.join(', ')],
   ]);
   const unchecked = instance.checkCount === 0 ? `  ${style('dim', NO_CHECK)}` : '';
   return [`  ${mark} ${first}${unchecked}`, ...why.map((text) => `      ${text}`)];

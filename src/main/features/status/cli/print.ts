@@ -9,7 +9,15 @@ import {
 } from '../../../../shared/live/application-health.js';
 import { isHealthUnknown, type LiveProblem } from '../../../../shared/live/index.js';
 import { foldedByName } from '../../../../shared/live/names/fold.js';
-import { causeOf, dateText, groupSimilar, msg, type Text } from '../../../../shared/text/index.js';
+import {
+  asName,
+  asNode,
+  causeOf,
+  dateText,
+  groupSimilar,
+  msg,
+  type Text,
+} from '../../../../shared/text/index.js';
 import { similarLines } from '../../../cli/print/findings.js';
 import { type Style, table } from '../../../cli/print/style.js';
 import type { ClusterStatus, NodeStatus } from '../../../engine/types.js';
@@ -47,7 +55,7 @@ function leaderOf(
   { problems }: ClusterStatus,
   style: Style,
 ): string {
-  if (leader !== null) return `leader ${style('bold', leader)}`;
+  if (leader !== null) return `leader ${style('bold', asNode(leader))}`;
   const codes = problems.flatMap(({ datacenter, code }) => (datacenter === name ? code : []));
   if (codes.includes('leader-disputed') && codes.includes('split-servers'))
     return style('red', msg`several leaders`);
@@ -85,7 +93,7 @@ export function statusLines(raw: ClusterStatus, style: Style, verbose = false): 
   for (const datacenter of status.datacenters) {
     lines.push('', `${style('cyan', datacenter.name)}  ${leaderOf(datacenter, raw, style)}`);
     const rows = datacenter.nodes.map((node) => [
-      `  ${node.name}`,
+      `  ${say(asNode(node.name))}`,
       node.role,
       node.address,
       node.status,
@@ -94,6 +102,7 @@ export function statusLines(raw: ClusterStatus, style: Style, verbose = false): 
       node.version,
       say(security(node, style)),
       say(pause(node)),
+      verbose && say(asNode(node.name)) !== node.name ? say(msg`node ${asName(node.name)}`) : '',
     ]);
     table(rows).forEach((row, index) => {
       const node = datacenter.nodes[index];

@@ -9,6 +9,7 @@ import { ownRemedies, remedyTest, suggestedBy } from '../../../../shared/live/re
 import type { DatacenterStatus } from '../../../../shared/live/status.js';
 import { commandLine, quote } from '../../../../shared/shell/index.js';
 import { commandOf } from '../../../../shared/text/actions.js';
+import type { Hosts } from '../../../../shared/text/by-host.js';
 import { moreSimilar, msg } from '../../../../shared/text/index.js';
 import { allNodes } from '../../../../shared/topology/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
@@ -19,22 +20,25 @@ import type { Style } from '../../../cli/print/style.js';
  * Returns a function that adds to a problem the commands that this cluster can run.
  * @param all the cluster's current problems
  * @param maintenance the service instances in maintenance
+ * @param hosts by which the commands name the nodes
  */
 export function adviser(
   file: string,
   topology: Topology,
   all: readonly LiveProblem[],
   maintenance: DatacenterStatus['maintenance'] = [],
+  hosts?: Hosts,
 ): (problem: LiveProblem) => LiveProblem {
   const offers = offersOf(topology);
   const nodes = new Set(allNodes(topology).map(({ node }) => node.name));
+  const hostOf = (node: string): string => hosts?.get(node) ?? node;
   const command = (name: string, ...words: string[]): string =>
     `raftyard ${name} ${[file, ...words].map((word) => quote(word)).join(' ')}`;
   const commandsOf = (remedy: Remedy): string | string[] => {
     if ('node' in remedy && !nodes.has(remedy.node ?? '')) return [];
     switch (remedy.kind) {
       case 'log':
-        return command('logs', remedy.node);
+        return command('logs', hostOf(remedy.node));
       case 'service':
         return command(
           'lookup',
@@ -52,7 +56,7 @@ export function adviser(
         if (remedy.page !== 'logs') return [];
         return canRun('logs NODE', offers) ? command('logs') : command('logs', '--follow');
       case 'end-maintenance': {
-        const end = command('maintenance', '--off', '--node', remedy.node);
+        const end = command('maintenance', '--off', '--node', hostOf(remedy.node));
         const endFor = (id: string): string => `${end} --service ${quote(id)}`;
         if (remedy.id !== undefined) return endFor(remedy.id);
         if (remedy.service === undefined) return end;

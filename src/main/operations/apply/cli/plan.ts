@@ -56,6 +56,7 @@ export async function plan(app: App, file: string, options: PlanCommandOptions):
     { signal: app.signal, imageArchive: options.imageArchive },
   );
   const { changes, applicable, checks } = made;
+  app.onPlan(made.plan);
   if (app.json) {
     await app.largeResult<'plan'>({ changes, applicable, checks, plan: made.plan });
   } else {

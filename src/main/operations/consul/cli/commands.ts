@@ -5,6 +5,7 @@ import { text } from 'node:stream/consumers';
 import { RaftyardError } from '../../../../shared/errors.js';
 import { consulCall } from '../../../../shared/operations/consul/consul-arguments.js';
 import { type Message, msg } from '../../../../shared/text/index.js';
+import { nodeMeant } from '../../../../shared/topology/index.js';
 import type { App } from '../../../cli/app.js';
 import { loadTopology } from '../../../cli/documents.js';
 import { localFiles } from '../local-files.js';
@@ -39,7 +40,7 @@ export async function consul(
       call,
       files,
       write,
-      node,
+      node: nodeMeant(topology, node),
       datacenter,
       streams: (input, needed) => ({ stdin: input ? app.io.raw.stdin(!needed) : undefined, stdout, stderr }),
       onWarning,

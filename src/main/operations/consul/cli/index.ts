@@ -20,7 +20,7 @@ export function addConsulCommand(program: Command, act: Act): void {
       '--write',
       msg`Allow changes, using a temporary ACL token; raftyard history records the command`.template,
     )
-    .option('--node <node>', msg`Node to query (default: a healthy server)`.template)
+    .option('--node <node>', msg`Host or node to query (default: a healthy server)`.template)
     .option(
       '--datacenter <name>',
       msg`Use a server in this datacenter (default: the first datacenter)`.template,

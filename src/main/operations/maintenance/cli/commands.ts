@@ -1,7 +1,7 @@
 import { RaftyardError } from '../../../../shared/errors.js';
 import { maintenanceRisks } from '../../../../shared/live/index.js';
 import { type Message, msg, type Text } from '../../../../shared/text/index.js';
-import { allNodes } from '../../../../shared/topology/index.js';
+import { allNodes, nodeMeant } from '../../../../shared/topology/index.js';
 import type { App } from '../../../cli/app.js';
 import { loadTopology } from '../../../cli/documents.js';
 import { declined, EXIT } from '../../../cli/exit.js';
@@ -19,14 +19,15 @@ export interface MaintenanceOptions extends VaultOptions {
 }
 
 /**
- * `raftyard maintenance FILE --node NODE [--service ID] --on|--off`: nodes and services in maintenance are left out of DNS and health
+ * `raftyard maintenance FILE --node HOST [--service ID] --on|--off`: nodes and services in maintenance are left out of DNS and health
  * answers. Asks for confirmation if a service would have no instance left, or if that is unknown.
  */
 export async function maintenance(app: App, file: string, options: MaintenanceOptions): Promise<number> {
-  const { node, service, reason = '' } = options;
+  const { service, reason = '' } = options;
   const on = options.on === true;
   if (on === (options.off === true)) throw new RaftyardError('usage', msg`use either --on or --off`);
   const topology = await loadTopology(file);
+  const node = nodeMeant(topology, options.node);
   const place = allNodes(topology).find((entry) => entry.node.name === node);
   if (place === undefined) throw new RaftyardError('usage', msg`no node ${node} in the document`);
   const cluster = await app.cluster();

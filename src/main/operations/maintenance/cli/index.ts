@@ -12,7 +12,7 @@ export function addMaintenanceCommand(program: Command, act: Act): void {
         .template,
     )
     .addArgument(documentArgument())
-    .requiredOption('--node <node>', msg`Node name`.template)
+    .requiredOption('--node <node>', msg`Name of a host, or of its node`.template)
     .option('--service <id>', msg`Change the mode of only this service, instead of the whole node`.template)
     .option('--on', msg`Enable maintenance mode`.template)
     .option('--off', msg`Disable maintenance mode`.template)

@@ -1,6 +1,7 @@
 import { afterRecovery, missingServers } from '../../../../shared/operations/recover/plan.js';
 import type { Plan } from '../../../../shared/plan/types.js';
-import { msg } from '../../../../shared/text/index.js';
+import { asNode, msg } from '../../../../shared/text/index.js';
+import { nodeMeant } from '../../../../shared/topology/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { App } from '../../../cli/app.js';
 import { loadTopology } from '../../../cli/documents.js';
@@ -28,9 +29,10 @@ async function askWhoIsGone(
     app.err.line(
       msg`Cannot reach ${missing}. If the outage is temporary, wait: servers that return together would elect a second leader, and the data would diverge.`,
     );
-  for (const name of missing)
-    if ((await app.askText(msg`If ${name} is permanently lost, type its name:`))?.trim() !== name)
-      throw declined();
+  for (const name of missing) {
+    const typed = await app.askText(msg`If ${asNode(name)} is permanently lost, type its name:`);
+    if (nodeMeant(topology, typed?.trim()) !== name) throw declined();
+  }
   return missing;
 }
 
@@ -44,7 +46,8 @@ const copiesIn = (steps: Plan['steps']): string[] =>
 export async function recover(app: App, file: string, options: RecoverCommandOptions): Promise<number> {
   app.requireConfirmable(options.yes, 'recover');
   const topology = await loadTopology(file);
-  const { gone: given = [], abandon, snapshot } = options;
+  const { abandon, snapshot } = options;
+  const given = (options.gone ?? []).map((name) => nodeMeant(topology, name));
   const gone = [
     ...given,
     ...(app.io.interactive && !app.dryRun && !abandon ? await askWhoIsGone(app, topology, given) : []),

@@ -21,7 +21,7 @@ export function addRestartCommand(program: Command, act: Act): void {
         .template,
     )
     .addArgument(documentArgument())
-    .argument('[node]', msg`Node name`.template)
+    .argument('[node]', msg`Name of a host, or of its node`.template)
     .option('--all', msg`Restart every agent: servers first with the leader last, then clients`.template)
     .option(
       '--from-start',

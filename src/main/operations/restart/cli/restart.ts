@@ -1,9 +1,11 @@
 /** `raftyard restart`: prompts and output. */
+
 import { RaftyardError } from '../../../../shared/errors.js';
 import type { RestartRequest } from '../../../../shared/plan/operation-data/restart.js';
 import type { Plan } from '../../../../shared/plan/types.js';
 import { applicationWarnings, verifiedLine } from '../../../../shared/run/applications.js';
-import { keepCase, msg } from '../../../../shared/text/index.js';
+import { asAgent, keepCase, msg } from '../../../../shared/text/index.js';
+import { nodeMeant } from '../../../../shared/topology/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { App } from '../../../cli/app.js';
 import { loadTopology } from '../../../cli/documents.js';
@@ -62,7 +64,7 @@ async function restartOne(
           app.err.line(line);
         if (yes !== true && mayUpgrade({ issues })) {
           app.requireConfirmable(yes, 'upgrade');
-          if (!(await app.confirm(msg`Restart ${node} with this version?`))) throw declined();
+          if (!(await app.confirm(msg`Restart ${asAgent(node)} with this version?`))) throw declined();
         }
         await confirmDependents(app, steps, options);
       },
@@ -75,29 +77,30 @@ async function restartOne(
     },
   );
   if (app.json) app.result<'restart'>({ node, restarted: true, summary });
-  else app.out.line(msg`${node} has restarted and is back in the cluster.`);
+  else app.out.line(msg`${asAgent(node)} has restarted and is back in the cluster.`);
   const verified = verifiedLine(summary);
   if (verified !== undefined) app.notify(verified);
   for (const note of [...applicationWarnings(summary), ...(summary.notes ?? [])]) app.note(note);
   return EXIT.good;
 }
 
-/** `raftyard restart FILE NODE` and `raftyard restart FILE --all` */
+/** `raftyard restart FILE HOST` and `raftyard restart FILE --all` */
 export async function restart(
   app: App,
   file: string,
-  node: string | undefined,
+  name: string | undefined,
   options: RestartOptions,
 ): Promise<number> {
   const { all = false, anyway, snapshot, fromStart } = options;
-  if (node === undefined && !all)
+  if (name === undefined && !all)
     throw new RaftyardError('usage', msg`missing required argument '${'node'}'`, {
       hint: msg`Name a node, or use --all.`,
     });
-  if (all && (node !== undefined || anyway === true))
+  if (all && (name !== undefined || anyway === true))
     throw new RaftyardError('usage', msg`--all cannot be combined with a node or with --anyway`);
   if (!all && fromStart === true) throw new RaftyardError('usage', msg`--from-start needs --all`);
   const topology = await loadTopology(file);
+  const node = nodeMeant(topology, name);
   const change = { kind: 'restart', request: { node, anyway, snapshot, fromStart } } as const;
   if (app.dryRun) return await previewChange(app, topology, options, change);
   if (node !== undefined) return await restartOne(app, topology, node, options);

@@ -1,6 +1,7 @@
 /** Certificate commands: import the user's own CA, or a certificate that it issued. */
 
 import { dateText, msg, suggest } from '../../../../shared/text/index.js';
+import { nodeMeant } from '../../../../shared/topology/index.js';
 import type { App } from '../../../cli/app.js';
 import { loadTopology } from '../../../cli/documents.js';
 import { EXIT } from '../../../cli/exit.js';
@@ -40,11 +41,12 @@ export async function importOwnCa(app: App, file: string, options: CaOptions): P
 export async function supplyCertificate(
   app: App,
   file: string,
-  node: string,
+  name: string,
   options: CaOptions,
 ): Promise<number> {
   const topology = await loadTopology(file);
   const { secrets } = await app.cluster();
+  const node = nodeMeant(topology, name);
   const ends = await secrets.supply(topology, node, [
     await readPemText(options.cert),
     await readPemText(options.key),

@@ -90,7 +90,7 @@ export function addSecretCommands(program: Command, act: Act): void {
         .template,
     )
     .addArgument(documentArgument())
-    .argument('<node>', msg`Node name`.template)
+    .argument('<node>', msg`Name of a host, or of its node`.template)
     .requiredOption('--cert <pem>', msg`Certificate, followed by any intermediates`.template)
     .requiredOption('--key <pem>', msg`Private key, without a passphrase`.template)
     .option(...JSON_OPTION)
