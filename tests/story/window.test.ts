@@ -35,9 +35,9 @@ describe('the lifecycle of a cluster in the app', () => {
     await plan.make();
     await plan.unfold();
     for (const host of ['docker01', 'docker02', 'docker03']) await plan.lane(host).waitFor();
-    await plan.steps.getByRole('button', { name: /Start server node1, node2, node3/ }).waitFor();
+    await plan.steps.getByRole('button', { name: /Start server docker01, docker02, docker03/ }).waitFor();
     await plan.lane('docker01').click();
-    const step = plan.steps.getByRole('button', { name: /Start server node1 / });
+    const step = plan.steps.getByRole('button', { name: /Start server docker01 / });
     await step.click();
     await plan.steps.getByText('docker run').first().waitFor();
     await plan.lane('docker01').click();
