@@ -26,13 +26,10 @@ export function DescribeCluster() {
     ({ summary, error }) => error !== null || (summary !== null && summary.result !== 'done'),
   );
   // A run can fail while another tab is shown, and leave the cluster healthy.
-  const {
-    tone,
-    text,
-    short = text,
-  }: Health = failed && isOnPlan && health.tone !== 'bad'
-    ? { tone: 'warn', text: say(msg`Plan not completed`) }
-    : health;
+  const { tone, text }: Health =
+    failed && isOnPlan && health.tone !== 'bad'
+      ? { tone: 'warn', text: say(msg`Plan not completed`) }
+      : health;
   return (
     <DescribeTab
       kind="cluster"
@@ -41,7 +38,7 @@ export function DescribeCluster() {
       name={name.slice(0, MAX_TEXT)}
       label={label?.slice(0, MAX_TEXT)}
       address={address?.slice(0, MAX_TEXT)}
-      health={{ tone, text: short.slice(0, MAX_TEXT) }}
+      health={{ tone, text: text.slice(0, MAX_TEXT) }}
     />
   );
 }

@@ -126,26 +126,29 @@ function Actions({ edited }: { readonly edited: boolean }) {
 /** Shows the cluster's health and when it was read, or its last known state with its age. Leads to the Overview. */
 function Health() {
   const say = useSay();
-  const { tone, text, asOf } = useHealth();
+  const { tone, text, details = [], asOf } = useHealth();
   const lastKnown = useLastKnown();
   const watching = useLive((live) => live.watching);
   const absent = useLive((live) => clusterPresence(live) === 'absent');
-  const detail = watching ? asOf : lastKnown?.age;
+  const age = watching ? asOf : lastKnown?.age;
+  const isShown = watching || lastKnown === null;
+  const rest = isShown ? details.join(' · ') : '';
   return (
     <>
       <button
         type="button"
         className={styles.health}
-        title={say(msg`Show the Overview`)}
+        title={`${rest}\n${say(msg`Show the Overview`)}`.trim()}
         onClick={() => runCommand('view-overview')}
         data-testid="health"
       >
         <Dot tone={tone} />
         <span className={styles.healthText} aria-live="polite">
-          {watching || lastKnown === null ? text : say(msg`not connected`)}
-          {detail !== undefined && (
+          {isShown ? text : say(msg`not connected`)}
+          {rest !== '' && <span className="visually-hidden">{` · ${rest}`}</span>}
+          {age !== undefined && (
             <span className={styles.asOf} aria-live="off">
-              {` · ${detail}`}
+              {` · ${age}`}
             </span>
           )}
         </span>

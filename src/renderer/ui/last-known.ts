@@ -1,5 +1,6 @@
 /** The last known state of a cluster that is not being watched. */
-import { caveatOf } from '../../shared/live/application-health.js';
+import { type ApplicationHealth, failureParts, NOT_READ } from '../../shared/live/application-health.js';
+import { areAllServing, expectedVerdicts, isUnmet } from '../../shared/live/expected/text.js';
 import type { Outline } from '../../shared/live/outline.js';
 import { serviceState } from '../../shared/live/service-health.js';
 import { ago, type Message, msg } from '../../shared/text/index.js';
@@ -17,11 +18,18 @@ const HEALTH: Readonly<Record<Outline['health'], Message>> = {
   unknown: msg`Health unknown when last seen`,
 };
 
+function worstVerdict(applications: ApplicationHealth): Message | undefined {
+  const { expected = [], isPartlyUnread } = applications;
+  const [ofExpected] = areAllServing(expected) ? [] : expectedVerdicts(expected);
+  if (expected.some(isUnmet)) return ofExpected;
+  return failureParts(applications)[0] ?? (isPartlyUnread ? NOT_READ : ofExpected);
+}
+
 /** Returns the headline of a last known state. It is not just healthy if an application had failed, or was not read. */
 export function lastHealth(outline: Pick<Outline, 'health' | 'services' | 'applications'>): Message {
   const { health, services, applications } = outline;
   if (health !== 'healthy') return HEALTH[health];
-  const caveat = applications && caveatOf(applications);
+  const caveat = applications && worstVerdict(applications);
   if (caveat !== undefined) return msg`${caveat} when last seen`;
   // An earlier version stored only the services.
   const hadOutage = services.some((service) => serviceState(service) === 'down');

@@ -52,7 +52,8 @@ it('puts a service without a healthy instance first, and opens an instance by ke
   await main.view('Overview').getByTestId('connect').click();
   const first = part('problems').getByRole('listitem').first();
   await first.getByText('Service payments is down').waitFor(SOON);
-  await part('overview-health').getByText('1 service down · Consul is healthy').waitFor(SOON);
+  await part('overview-health').getByText('1 service down', { exact: true }).waitFor(SOON);
+  await part('overview-details').getByText('Consul is healthy').waitFor(SOON);
   await part('overview-services').getByText('Ports differ: none, 80, 81').waitFor(SOON);
   expect(await first.getAttribute('data-severity')).toBe('error');
   await page.getByRole('button', { name: 'Copy payments.service.shop.test:80' }).click();

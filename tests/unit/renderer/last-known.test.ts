@@ -22,6 +22,7 @@ it.each([
 it.each([
   [{}, 'Consul was healthy when last seen'],
   [{ failedContainers: 3 }, '3 containers failed when last seen'],
+  [{ servicesDown: 1, failedContainers: 3 }, '1 service down when last seen'],
   [{ isPartlyUnread: true }, 'Containers not read when last seen'],
 ])('describes a healthy cluster whose applications had %j', (found, text) => {
   const applications = {

@@ -1,27 +1,21 @@
-import { CircleAlert, CircleCheck, CircleDashed, History, TriangleAlert } from 'lucide-react';
 import { useState } from 'react';
-import type { Health } from '../../../shared/doctor/headline.js';
-import { CONSUL_IS_HEALTHY } from '../../../shared/live/application-health.js';
 import type { Outline } from '../../../shared/live/outline.js';
 import { isLackOfSnapshots } from '../../../shared/live/rules/backups.js';
-import { dateTimeText, msg, plural } from '../../../shared/text/index.js';
-import { diagnose } from '../../commands/doctor.js';
-import { useLanguage, useSay } from '../../i18n/index.js';
-import { useCan, useOffers, useOtherCluster } from '../../stores/connection.js';
-import { useDocument } from '../../stores/document.js';
+import { msg } from '../../../shared/text/index.js';
+import { useSay } from '../../i18n/index.js';
+import { useCan, useOffers } from '../../stores/connection.js';
 import { useLive } from '../../stores/live.js';
 import { useProblems } from '../../stores/problems.js';
 import { useServiceTable } from '../../stores/service-table.js';
 import { useVisit } from '../../stores/visit.js';
 import { ActionButton } from '../../ui/buttons.js';
-import { DiagnoseButton } from '../../ui/DiagnoseButton.js';
-import { useHealth } from '../../ui/health.js';
-import { useLastKnown } from '../../ui/last-known.js';
 import { FOLDED_LINES, NotChecked, ProblemList } from '../../ui/ProblemList.js';
-import { Connect, NotWatching } from '../../ui/parts.js';
+import { NotWatching } from '../../ui/parts.js';
 import { useAppliedTopology } from './applied.js';
 import { Card } from './Card.js';
-import { ExpectOffer } from './ExpectOffer.js';
+import { ExpectedList } from './expect/ExpectedList.js';
+import { ExpectOffer } from './expect/ExpectOffer.js';
+import { Diagnose, Headline } from './Headline.js';
 import { Hosts } from './Hosts.js';
 import { Events, Services } from './Lists.js';
 import { offeredBy } from './offered.js';
@@ -32,7 +26,6 @@ import { Tiles } from './Tiles.js';
 import { ServiceTable } from './table/index.js';
 import { TablePanel } from './table/Panel.js';
 import { useTopics } from './topics.js';
-import { WatchButton } from './WatchButton.js';
 
 /** Shows the state of a running cluster, what needs attention, and the actions of daily work. */
 export function OverviewView() {
@@ -90,6 +83,7 @@ function Running({ state, current }: { readonly state: Outline; readonly current
             <Limits />
           </div>
           <div className={styles.stack}>
+            <ExpectedList current={current} />
             <Tiles
               topics={topics.filter((topic) => topic !== covered)}
               offered={offered}
@@ -102,67 +96,6 @@ function Running({ state, current }: { readonly state: Outline; readonly current
       {tableState !== null && choice !== null && <TablePanel choice={choice} liveState={tableState} />}
     </>
   );
-}
-
-const ICONS = {
-  good: CircleCheck,
-  warn: TriangleAlert,
-  bad: CircleAlert,
-  muted: CircleDashed,
-  accent: CircleDashed,
-};
-
-function Headline({ state, unfinished }: { readonly state: Outline; readonly unfinished: boolean }) {
-  const say = useSay();
-  const language = useLanguage();
-  const observed = useHealth();
-  const health: Health =
-    unfinished && observed.tone !== 'bad'
-      ? { ...observed, tone: 'warn', text: say(msg`A change is not finished`) }
-      : observed;
-  const lastKnown = useLastKnown();
-  const watching = useLive((live) => live.watching);
-  const { servers, clients, datacenters, at } = state;
-  const hosts = servers + clients;
-  const Icon = lastKnown === null ? ICONS[health.tone] : History;
-  const address = useDocument(({ valid }) => valid?.topology.connection?.address);
-  const otherCluster = useOtherCluster();
-  const namesSite = state.applications?.expected?.some((one) => 'address' in one);
-  const title = lastKnown?.health ?? health.text;
-  const aside = ` · ${say(CONSUL_IS_HEALTHY)}`;
-  const hasAside = title.endsWith(aside);
-  const facts = [
-    address,
-    state.health === 'unknown' && !otherCluster && say(msg`Part of the cluster cannot be seen`),
-    hosts > 0 && say(plural(hosts, msg`1 host`, msg`${hosts} hosts`)),
-    datacenters > 1 && say(msg`${datacenters} datacenters`),
-    lastKnown === null ? health.asOf : `${lastKnown.age} (${dateTimeText(at, language)})`,
-    lastKnown !== null && watching && health.text,
-  ];
-  return (
-    <header className={styles.headline} data-tone={lastKnown === null ? health.tone : 'muted'}>
-      <span className={styles.badge}>
-        <Icon size={24} aria-hidden />
-      </span>
-      <div>
-        <h1 data-testid="overview-health" data-names-site={namesSite || undefined}>
-          {hasAside ? title.slice(0, -aside.length) : title}
-          {hasAside && <span>{aside}</span>}
-        </h1>
-        <p>{facts.filter(Boolean).join(' · ')}</p>
-      </div>
-      {!watching && <Connect />}
-      <WatchButton />
-      <Diagnose
-        urgent={watching && lastKnown === null && (health.tone === 'bad' || health.tone === 'warn')}
-      />
-    </header>
-  );
-}
-
-function Diagnose({ urgent = false }: { readonly urgent?: boolean }) {
-  const valid = useDocument((state) => state.valid !== null);
-  return <DiagnoseButton urgent={urgent} disabled={!valid} onClick={diagnose} />;
 }
 
 /** @param folds keeps the problems to a few lines until the user asks for all, so that the table stays in view */

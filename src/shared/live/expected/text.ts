@@ -10,6 +10,8 @@ const isServing = (one: ExpectedState): boolean =>
 
 export const isUnmet = ({ state }: ExpectedState): boolean => state === 'down' || state === 'degraded';
 
+export const isSiteDown = (one: ExpectedState): boolean => isSite(one) && one.state === 'down';
+
 /** Returns whether nothing that is expected fails, is unknown, or waits for a change. */
 export const areAllServing = (expected: readonly ExpectedState[] = []): boolean => expected.every(isServing);
 
@@ -48,8 +50,17 @@ function servicesPart(services: readonly ServiceState[], saysUp: boolean): Messa
 export function expectedParts(expected: readonly ExpectedState[] = []): Message[] {
   const sites = sitesPart(expected.filter(isSite));
   // After "is down", a bare count would read as the services that are down.
-  const isSiteDown = expected.some((one) => isSite(one) && one.state === 'down');
-  return [...sites, ...servicesPart(expected.filter(isService), sites.length === 0 || isSiteDown)];
+  const saysUp = sites.length === 0 || expected.some(isSiteDown);
+  return [...sites, ...servicesPart(expected.filter(isService), saysUp)];
+}
+
+/** Returns a verdict on the sites and one on the services, the worse first. Each can stand alone. */
+export function expectedVerdicts(expected: readonly ExpectedState[] = []): Message[] {
+  const [sites, services] = [expected.filter(isSite), expected.filter(isService)];
+  const rank = (states: readonly ExpectedState[]): number =>
+    states.some(isUnmet) ? 0 : areAllServing(states) ? 2 : 1;
+  const verdicts = [...sitesPart(sites), ...servicesPart(services, true)];
+  return rank(services) < rank(sites) ? verdicts.toReversed() : verdicts;
 }
 
 /** Returns the expected services that are down, in lower case. */

@@ -27,7 +27,11 @@ import {
   withSurvey,
 } from '../../live/fixture.js';
 
-const sayOf = (live: Parameters<typeof healthOf>[0]): string => healthOf(live, english, (at) => at).text;
+/** Returns the verdict, and then its details. */
+function sayOf(live: Parameters<typeof healthOf>[0]): string {
+  const { text, details = [] } = healthOf(live, english, (at) => at);
+  return [text, ...details].join(' · ');
+}
 
 it('never reports a cluster with an error as healthy', () => {
   const after = (...found: readonly LiveProblem[]): string =>
@@ -67,10 +71,10 @@ it('counts the services without a healthy instance beside a healthy cluster', ()
     tone: 'good',
     text: 'Consul is healthy',
   });
-  const one = { tone: 'bad', text: '1 service down · Consul is healthy' };
+  const one = { tone: 'bad', text: '1 service down', details: ['Consul is healthy'] };
   expect(after(...failing('cart'))).toMatchObject(one);
   expect(after(...failing('cart', NAMES, '_service_maintenance:cart'))).toMatchObject({ tone: 'good' });
-  expect(after(...failing('cart'), ...failing('payments')).text).toBe('2 services down · Consul is healthy');
+  expect(after(...failing('cart'), ...failing('payments')).text).toBe('2 services down');
 });
 
 describe('crashed containers', () => {
@@ -136,7 +140,7 @@ describe('crashed containers', () => {
     expect(textOf(liveStateOf(withSurvey(seen, { hosts })))).toBe('1 instance failing · Consul is healthy');
   });
 
-  it('follow the services that are down, which also precede a fault of the cluster', () => {
+  it('follow the services that are down, which only the loss of the leader precedes', () => {
     const down = withWeb([]);
     const changed = (change: (datacenter: LiveDatacenter) => Partial<LiveDatacenter>): string =>
       textOf({
@@ -149,7 +153,7 @@ describe('crashed containers', () => {
         nodes: nodes.map((node) => (node.name === 'node3' ? { ...node, status: 'failed' } : node)),
       })),
     ).toBe('1 service down · Degraded · 3 of 4 alive · 1 container failed');
-    expect(changed(() => ({ leader: null }))).toMatch(/^1 service down · No leader/);
+    expect(changed(() => ({ leader: null }))).toMatch(/^No leader · writes have stopped · 1 service down/);
   });
 });
 

@@ -80,9 +80,10 @@ it('calls a cluster healthy if only SSH to its leader fails', () => {
   const liveState = liveStateOf(
     withHost(seen, 'node1', { login: failed('refused'), container: failed('refused') }),
   );
-  expect(healthOf({ liveState, watching: true, hostPresence: 'present' }, english, String).text).toBe(
-    'Consul is healthy · cannot reach host-node1 over SSH',
-  );
+  expect(healthOf({ liveState, watching: true, hostPresence: 'present' }, english, String)).toMatchObject({
+    text: 'Cannot reach host-node1 over SSH',
+    details: ['Consul is healthy'],
+  });
   expect(nodeOutlines(liveState.datacenters)[0]?.state).toBe('leader');
 });
 
