@@ -5,6 +5,7 @@ import { DoctorDialogs } from '../features/doctor/index.js';
 import { HostDialogs } from '../features/hosts/index.js';
 import { QuestionDialogs } from '../features/hosts/QuestionDialogs.js';
 import { ChangeInstances } from '../features/maintenance/ChangeInstances.js';
+import { ExpectDialog } from '../features/overview/expect/ExpectDialog.js';
 import { Palette } from '../features/palette/index.js';
 import { PullDialogs } from '../features/pull/index.js';
 import { ReplaceAllDialog } from '../features/rotate/ReplaceAllDialog.js';
@@ -33,6 +34,7 @@ export function Dialogs() {
   const starting = usePageDialog('start-container');
   const allowing = usePageDialog('allow-address');
   const explainsRedeploy = usePageDialog('redeploy') !== null;
+  const choosesExpected = usePageDialog('expect') !== null;
   return (
     <>
       <WelcomeDialogs />
@@ -48,6 +50,7 @@ export function Dialogs() {
       {starting !== null && <StartContainerDialog {...starting} />}
       {allowing !== null && <AllowAddressDialog port={allowing.port} />}
       {explainsRedeploy && <RedeployDialog />}
+      {choosesExpected && <ExpectDialog />}
       <DoctorDialogs />
       <PullDialogs />
       <DestroyDialog />

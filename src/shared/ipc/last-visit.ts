@@ -63,6 +63,8 @@ const outlineSchema: z.ZodType<Outline> = z.object({
   ),
 });
 
+export const MAX_DECLINED = 1000;
+
 export const lastVisitSchema = z.object({
   /** The cluster's ID: the file may describe another cluster by now. */
   cluster: z.string().max(64),
@@ -72,6 +74,12 @@ export const lastVisitSchema = z.object({
   /** null if the cluster has not been seen running. */
   state: outlineSchema.nullable(),
   nextStepsHidden: z.boolean(),
+  /** What ran when the user chose not to expect it. */
+  declined: z
+    .array(z.object({ service: name, instances: count.exactOptional() }))
+    .max(MAX_DECLINED)
+    .readonly()
+    .optional(),
   /** Digest of the settings that the running cluster has, and since when that is known. */
   applied: z.object({ digest: z.string().max(64), at: z.iso.datetime() }).optional(),
 });

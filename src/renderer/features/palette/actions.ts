@@ -15,6 +15,7 @@ import {
 import { showContainers } from '../../commands/containers.js';
 import { lacksDiscovery, SET_UP_DISCOVERY, setUpDiscovery } from '../../commands/discovery.js';
 import { diagnose } from '../../commands/doctor.js';
+import { EXPECT, showExpect } from '../../commands/expect.js';
 import {
   importCa,
   mergeOtherSecrets,
@@ -154,6 +155,10 @@ export function clusterActions(): readonly Entry[] {
       },
     ),
     action(msg`Diagnose`, diagnose, msg`doctor troubleshoot cause repair fix no leader{#synonyms}`, daily),
+    action(EXPECT, showExpect, msg`expected what runs must be up site address monitor uptime{#synonyms}`, {
+      ...daily,
+      detail: msg`Choose what must be up`,
+    }),
     action(msg`Back up…`, 'back-up', msg`backup take create save snapshot{#synonyms}`, daily),
     action(msg`Restore…`, 'restore', msg`backup snapshot roll back rollback{#synonyms}`, daily),
     action(msg`Upgrade…`, 'upgrade', msg`update Consul version{#synonyms}`, {

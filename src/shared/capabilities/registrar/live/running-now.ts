@@ -5,6 +5,7 @@ import { candidateOf, isInDns } from '../../../live/names/verdict.js';
 import type { LiveService } from '../../../live/types.js';
 import type { ExpectedService } from '../../../values/expected.js';
 import { groupName } from '../../../values/group-name.js';
+import { matches } from '../../../values/mutes.js';
 import { conditionOf } from './container-workloads.js';
 import type { ListedContainer } from './containers.js';
 
@@ -38,4 +39,19 @@ export function runningNow(services: readonly LiveService[], containers: readonl
     .map(groupName)
     .filter((name) => !taken.has(name.toLowerCase()));
   return [...counted(instances, false), ...counted(workers, true)];
+}
+
+export const countOf = ({ instances = 1 }: ExpectedService): number => instances;
+
+/** An entry with a tag or a datacenter counts only some instances of its service. */
+export const countsAll = ({ tag, datacenter }: ExpectedService): boolean =>
+  tag === undefined && datacenter === undefined;
+
+/** Returns the proposals of which more runs than these entries account for. */
+export function beyond(entries: readonly ExpectedService[], running: readonly Proposal[]): Proposal[] {
+  return running.filter(({ entry }) => {
+    const own = entries.filter(({ service }) => matches(service, entry.service));
+    const ofParts = own.filter((one) => !countsAll(one)).reduce((sum, one) => sum + countOf(one), 0);
+    return countOf(entry) > Math.max(ofParts, ...own.filter(countsAll).map(countOf));
+  });
 }
