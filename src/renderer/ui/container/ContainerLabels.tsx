@@ -12,7 +12,7 @@ import styles from './container.module.css';
 import { labelForms } from './label-forms.js';
 
 /** Returns a service name that is valid in DNS. It drops the replica number that Compose appends, so that replicas share the name. */
-const serviceNameOf = (container: string): string =>
+export const serviceNameOf = (container: string): string =>
   container
     .toLowerCase()
     .replace(/[^a-z0-9]+/g, '-')
@@ -64,15 +64,22 @@ export function ContainerLabels({
   );
 }
 
+interface LabelsProps {
+  readonly labels: readonly string[];
+  readonly host: string;
+  /** Default: both forms. */
+  readonly only?: 'run' | 'compose';
+}
+
 /** Shows labels in the forms of `docker run` and of Compose, with the DNS option that the host requires. */
-export function Labels({ labels, host }: { readonly labels: readonly string[]; readonly host: string }) {
+export function Labels({ labels, host, only }: LabelsProps) {
   const dns = useLive(({ liveState }) => liveState?.optInHosts?.find((one) => one.host === host)?.address);
   const { run, compose } = labelForms(labels, dns);
   const say = useSay();
   return (
     <>
-      <CopyableCode title="docker run" text={run} testId="labels-run" />
-      <CopyableCode title="compose.yaml" text={compose} testId="labels-compose" />
+      {only !== 'compose' && <CopyableCode title="docker run" text={run} testId="labels-run" />}
+      {only !== 'run' && <CopyableCode title="compose.yaml" text={compose} testId="labels-compose" />}
       {dns !== undefined && (
         <p>{say(msg`On ${host}, a container needs this DNS option to find other services by name.`)}</p>
       )}

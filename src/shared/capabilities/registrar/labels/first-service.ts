@@ -7,6 +7,7 @@ import { isForAllContainers } from '../../../topology/container-dns.js';
 import { allNodes } from '../../../topology/create.js';
 import { hasDiscovery } from '../../../topology/discovery.js';
 import { portOfEntry } from '../../../topology/private-ports.js';
+import { openPortsOf } from '../../../topology/public-ports.js';
 import type { Topology } from '../../../topology/types.js';
 import { coversPort, isLoopback, isPrivateAddress } from '../../../values/index.js';
 import { containerExample, EXAMPLE_PORT } from './example.js';
@@ -17,10 +18,14 @@ export interface CommandToTry {
   readonly command?: string;
 }
 
+/** Returns whether a container's labels are what closes this port of its host to the internet. */
+export const isClosedByLabels = (topology: Topology, port: number): boolean =>
+  !coversPort([...openPortsOf(topology), ...(topology.privatePorts ?? []).map(portOfEntry)], port);
+
 /** On a rented server, a newcomer's next step is to open the port in a browser. */
-function whyClosed({ hosts, publicPorts = [], privatePorts = [] }: Topology, port: number): CommandToTry[] {
-  const isNearby = hosts.every(({ address }) => isPrivateAddress(address) || isLoopback(address));
-  if (isNearby || coversPort([...publicPorts, ...privatePorts.map(portOfEntry)], port)) return [];
+function whyClosed(topology: Topology, port: number): CommandToTry[] {
+  const isNearby = topology.hosts.every(({ address }) => isPrivateAddress(address) || isLoopback(address));
+  if (isNearby || !isClosedByLabels(topology, port)) return [];
   const title = msg`A browser on the internet cannot open port ${String(port)}, because a labeled container’s ports accept only the cluster and private addresses. To open it, add it to publicPorts in the document, and apply that.`;
   return [{ title }];
 }
