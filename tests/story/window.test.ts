@@ -142,6 +142,7 @@ describe('the lifecycle of a cluster in the app', () => {
   }) => {
     await main.health.click();
     await overview.tile('tolerance').getByText('1 server can fail').waitFor({ timeout: 60_000 });
+    await overview.expandConsul();
     await overview
       .tile('snapshot')
       .getByText(/Just now|ago/)
@@ -178,7 +179,6 @@ describe('the lifecycle of a cluster in the app', () => {
       await page.keyboard.press('Escape');
       await page.getByRole('dialog').waitFor({ state: 'detached' });
     };
-    const snapshot = overview.tile('snapshot');
     await count('back up', 'save-snapshot', overview.button('Back up…'));
     await page.getByTestId('save-snapshot').click();
     await page
@@ -186,7 +186,7 @@ describe('the lifecycle of a cluster in the app', () => {
       .filter({ hasText: 'this computer' })
       .first()
       .waitFor({ timeout: 60_000 });
-    await count('restore', 'restore-name', snapshot.getByRole('button', { name: 'Restore…' }));
+    await count('restore', 'restore-name', overview.button('Restore…'));
     await dismiss();
     await count('upgrade', 'upgrade-start', overview.button('Upgrade…'), 'upgrade-show');
     await count(
@@ -220,6 +220,7 @@ describe('the lifecycle of a cluster in the app', () => {
       overview.button('Start Consul on docker01 and docker03').click({ timeout: 60_000 }),
     );
     expect(clicks).toBe(1);
+    await overview.expandConsul();
     await overview
       .tile('snapshot')
       .getByText(/Just now|ago/)

@@ -14,6 +14,12 @@ export class OverviewPage extends Screen {
     return this.page.getByTestId(`tile-${name}`);
   }
 
+  /** Unfolds Consul's tile, which then also shows the topics that need no attention. */
+  async expandConsul(): Promise<void> {
+    const toggle = this.page.getByTestId('expand-consul');
+    if ((await toggle.getAttribute('aria-expanded')) === 'false') await toggle.click();
+  }
+
   node(name: string): Locator {
     return this.page.getByTestId(`overview-${name}`);
   }

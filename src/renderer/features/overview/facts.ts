@@ -18,14 +18,31 @@ import type { Kit } from './kit.js';
 export interface Fact {
   readonly value: Text;
   readonly note: Text;
+  /** The value is not understood without the note. */
+  readonly isNoteShown?: true;
   /** Absent unless it needs attention. */
   readonly tone?: Extract<Tone, 'warn' | 'bad'>;
 }
 
 const UNKNOWN = msg`Unknown`;
 
+/** One or two hosts cannot have redundancy, so its lack is no fault. */
+const isSmall = ({ servers, clients }: Outline): boolean => servers + clients <= 2;
+
+/** Says which loss a cluster of one or two hosts does not survive. */
+function fatalLoss({ servers, clients, nodes }: Outline, hostOf: (node: string) => string): Message {
+  const [server] = nodes.filter(({ role }) => role === 'server');
+  if (servers > 1 || server === undefined)
+    return msg`If either host fails, Consul stops, and names are no longer updated.`;
+  const host = hostOf(server.name);
+  return clients === 0
+    ? msg`If ${host} fails, everything stops.`
+    : msg`If ${host} fails, Consul stops, and names are no longer updated.`;
+}
+
 /** Returns how many servers can fail before writes stop. */
-export function toleranceFact({ weakest, datacenters }: Outline): Fact {
+export function toleranceFact(state: Outline, hostOf: (node: string) => string): Fact {
+  const { weakest, datacenters } = state;
   if (weakest === null) return { value: UNKNOWN, note: msg`The servers have not reported their voters.` };
   const { name, voters, alive, needed, tolerates } = weakest;
   const counts = msg`${alive} of ${voters} voters alive; writes need ${needed}.`;
@@ -33,7 +50,10 @@ export function toleranceFact({ weakest, datacenters }: Outline): Fact {
   if (alive < needed) return { value: msg`Quorum lost`, note, tone: 'bad' };
   if (tolerates > 0)
     return { value: plural(tolerates, msg`1 server can fail`, msg`${tolerates} servers can fail`), note };
-  return { value: msg`No redundancy`, note, tone: 'warn' };
+  const value = msg`No redundancy`;
+  if (!isSmall(state) || datacenters > 1) return { value, note, tone: 'warn' };
+  const loss = fatalLoss(state, hostOf);
+  return { value, note: msg`${loss} With three hosts, Consul survives the loss of one.`, isNoteShown: true };
 }
 
 /** Returns the running versions, and whether an upgrade is due. */

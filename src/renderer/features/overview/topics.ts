@@ -26,6 +26,7 @@ import { useSnapshots } from '../../lib/snapshots.js';
 import { useCan, useOtherCluster, useUnavailable } from '../../stores/connection.js';
 import { useDocument } from '../../stores/document.js';
 import { useLive } from '../../stores/live.js';
+import { machineOf } from '../../stores/machines.js';
 import { useApplyWaits } from '../../stores/problems.js';
 import { useRun } from '../../stores/run.js';
 import { useUi } from '../../stores/ui.js';
@@ -82,14 +83,14 @@ export function useTopics(state: Outline, current: boolean): Topic[] {
     {
       id: 'tolerance',
       icon: ShieldCheck,
-      title: msg`Consul’s failure tolerance`,
-      fact: noRaft && state.weakest === null ? unavailable(noRaft) : toleranceFact(state),
+      title: msg`Failure tolerance`,
+      fact: noRaft && state.weakest === null ? unavailable(noRaft) : toleranceFact(state, machineOf),
       actions: [],
     },
     {
       id: 'version',
       icon: Package,
-      title: msg`Consul version`,
+      title: msg`Version`,
       fact: versionFact(state, Date.now()),
       actions: managed
         ? [{ task: 'upgrade', label: msg`Upgrade…`, disabled: !current || busy, run: chooseUpgrade }]
@@ -98,7 +99,7 @@ export function useTopics(state: Outline, current: boolean): Topic[] {
     {
       id: 'snapshot',
       icon: DatabaseBackup,
-      title: msg`Last Consul snapshot`,
+      title: msg`Last snapshot`,
       lacksSnapshot: backups.own.length === 0,
       fact: noSnapshots && backups.own.length === 0 ? unavailable(noSnapshots) : snapshot,
       actions: [
@@ -129,7 +130,7 @@ function useConnectionTopics(current: boolean): Topic[] {
     {
       id: 'access',
       icon: KeyRound,
-      title: msg`Access to Consul`,
+      title: msg`Access`,
       fact: tokenFact(connection, limits),
       actions: [],
     },
@@ -166,7 +167,7 @@ function useSecurityTopics(state: Outline, current: boolean, kit: Kit): Topic[] 
     {
       id: 'access',
       icon: KeyRound,
-      title: msg`Access to Consul`,
+      title: msg`Access`,
       fact: accessFact(acl, applications),
       actions: [
         { task: 'connect-application', label: msg`Connect an application…`, run: connectApplication },
@@ -175,7 +176,7 @@ function useSecurityTopics(state: Outline, current: boolean, kit: Kit): Topic[] 
     {
       id: 'certificates',
       icon: FileBadge,
-      title: msg`Consul’s certificates`,
+      title: msg`Certificates`,
       fact: renewalWaits ? { ...certificate, note: DATA_FIRST } : certificate,
       actions: renewalWaits ? [] : certificate.tone !== undefined ? [renew] : tls ? [] : [secure],
     },

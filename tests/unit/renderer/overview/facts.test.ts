@@ -20,9 +20,20 @@ it.each([
   [3, 2, 'No redundancy', 'warn'],
   [3, 1, 'Quorum lost', 'bad'],
 ])('states the tolerance of %i voters with %i alive', (voters, alive, ...expected) => {
-  expect(shown(toleranceFact(outline({ weakest: { name: 'dc1', ...quorumOf(voters, alive) } })))).toEqual(
-    expected,
-  );
+  expect(
+    shown(toleranceFact(outline({ weakest: { name: 'dc1', ...quorumOf(voters, alive) } }), String)),
+  ).toEqual(expected);
+});
+
+it.each([
+  [1, 0, 'If host-node1 fails, everything stops.'],
+  [1, 1, 'If host-node1 fails, Consul stops, and names are no longer updated.'],
+  [2, 0, 'If either host fails, Consul stops, and names are no longer updated.'],
+])('says without a warning what %i servers and %i clients do not survive', (servers, clients, loss) => {
+  const state = outline({ servers, clients, weakest: { name: 'dc1', ...quorumOf(servers, servers) } });
+  const { note, tone, isNoteShown } = toleranceFact(state, (node) => `host-${node}`);
+  expect(english(note)).toBe(`${loss} With three hosts, Consul survives the loss of one.`);
+  expect([tone, isNoteShown]).toEqual([undefined, true]);
 });
 
 it('warns about mixed and unsupported versions only', () => {
