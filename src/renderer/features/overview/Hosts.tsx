@@ -13,7 +13,6 @@ import { useCan, useOffers } from '../../stores/connection.js';
 import { useLive } from '../../stores/live.js';
 import { useHosts } from '../../stores/machines.js';
 import { useUi } from '../../stores/ui.js';
-import { Machine } from '../../ui/Machine.js';
 import { AgentMenu } from '../../ui/NodeActions.js';
 import { STATE_WORDS } from '../../ui/node-states.js';
 import { Dot } from '../../ui/parts.js';
@@ -115,7 +114,7 @@ function Row({ node, state, current, liveState }: RowProps) {
     <tr data-testid={`overview-${node.name}`} data-state={hostState}>
       <td>
         <button type="button" className={styles.link} title={node.address} onClick={() => showPlace(place)}>
-          <Machine node={node.name} />
+          {host}
         </button>
       </td>
       {hostState === null ? (

@@ -1,5 +1,5 @@
 /** The contents of the table's cells. */
-import { CircleAlert, Tag, TriangleAlert } from 'lucide-react';
+import { CircleAlert, TriangleAlert } from 'lucide-react';
 import type { TableColumn } from '../../../../shared/capabilities/registrar/live/table-columns.js';
 import type { TableCell, TableRow } from '../../../../shared/capabilities/registrar/live/table-rows.js';
 import {
@@ -47,6 +47,16 @@ export function RowTitle({ row }: { readonly row: TableRow }) {
   );
 }
 
+/** Names a tag as such, because `2` alone reads as a count. */
+export function ImageTag({ tag }: { readonly tag: string }) {
+  const say = useSay();
+  return (
+    <>
+      <small className={styles.tagWord}>{say(msg`tag{#image}`)}</small> {tag}
+    </>
+  );
+}
+
 /** @param isCount the column stands for many hosts */
 export function Cell({ cell, isCount }: { readonly cell: TableCell; readonly isCount: boolean }) {
   const say = useSay();
@@ -76,8 +86,7 @@ export function Cell({ cell, isCount }: { readonly cell: TableCell; readonly isC
         {count !== '' && <small className={styles.replicas}>{count} </small>}
         {tags !== '' && (
           <span className={styles.tags}>
-            <Tag size={11} aria-hidden />
-            {tags}
+            <ImageTag tag={tags} />
           </span>
         )}
       </span>

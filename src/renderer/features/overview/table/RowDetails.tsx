@@ -19,6 +19,7 @@ import { ContainerDetails } from '../../../ui/container/ContainerDetails.js';
 import { StateMark, toneOfState } from '../../../ui/container/StateMark.js';
 import { Paged } from '../../../ui/Paged.js';
 import { withCode } from '../../../ui/with-code.js';
+import { ImageTag } from './Cells.js';
 import { LogTail } from './LogTail.js';
 import styles from './panel.module.css';
 import { Stale } from './Stale.js';
@@ -69,7 +70,7 @@ export function RowDetails({ row, replicas, table, liveState }: RowDetailsProps)
                 <span className="truncate">
                   {other.place.host} <span className="muted">{other.container ?? other.instance}</span>
                 </span>
-                <span className="truncate">{other.version}</span>
+                <span className="truncate">{other.version && <ImageTag tag={other.version} />}</span>
               </button>
             )}
           </Paged>
