@@ -4,6 +4,7 @@ import { sha256Hex } from '../../shared/digest.js';
 import type { OpenedDocument } from '../../shared/ipc/index.js';
 import { clusterPresence, type LiveState } from '../../shared/live/index.js';
 import { type Outline, outlineOf } from '../../shared/live/outline.js';
+import type { ExpectedService } from '../../shared/values/expected.js';
 import { call } from '../lib/ipc.js';
 import { appliedVersion, restoreApplied, useApplied } from './applied.js';
 import { onNewClusterId, openClusterId } from './cluster-id.js';
@@ -21,6 +22,8 @@ interface Visit {
   /** The cluster was seen running, or was deployed from this computer. */
   readonly isDeployed: boolean;
   readonly nextStepsHidden: boolean;
+  /** What ran when the user chose not to expect it. */
+  readonly declined: readonly ExpectedService[];
   /** The document has been open since New cluster created it. */
   readonly isNew: boolean;
 }
@@ -30,6 +33,7 @@ const UNSEEN: Visit = {
   current: false,
   isDeployed: false,
   nextStepsHidden: false,
+  declined: [],
   isNew: false,
 };
 
@@ -46,9 +50,9 @@ const visitOf = ({ lastVisit }: OpenedDocument) =>
 
 /** Restores the last visit of the document that was just opened. Returns its first page: the Overview if its cluster was running or deployed. */
 export function beginVisit(document: OpenedDocument): View {
-  const { state = null, nextStepsHidden = false, applied } = visitOf(document) ?? {};
+  const { state = null, nextStepsHidden = false, declined = [], applied } = visitOf(document) ?? {};
   const isDeployed = state !== null || document.appliedAt !== undefined || !offers().agents;
-  useVisit.setState({ state, current: false, isDeployed, nextStepsHidden, isNew: false });
+  useVisit.setState({ state, current: false, isDeployed, nextStepsHidden, declined, isNew: false });
   restoreApplied(applied, document.appliedAt);
   return isDeployed && useDocument.getState().model.topology !== undefined ? 'overview' : 'topology';
 }
@@ -71,7 +75,7 @@ export function followVisit(): () => void {
   const store = (): void => {
     queued = false;
     const { path, savedText } = useDocument.getState();
-    const { state, nextStepsHidden } = useVisit.getState();
+    const { state, nextStepsHidden, declined } = useVisit.getState();
     const connected = useLive.getState().watching && state !== null && savedText !== null;
     if (connected && hashed.text !== savedText) hashed = { text: savedText, digest: sha256Hex(savedText) };
     const visit = {
@@ -80,6 +84,7 @@ export function followVisit(): () => void {
       connected: connected ? hashed.digest : null,
       state,
       nextStepsHidden,
+      declined,
       applied: state === null ? undefined : appliedVersion(),
     };
     const content = JSON.stringify(path && [path, { ...visit, state: state && { ...state, at: '' } }]);

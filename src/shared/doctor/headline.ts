@@ -9,7 +9,7 @@ import {
   NOT_READ,
   servicesDownIn,
 } from '../live/application-health.js';
-import { areAllServing, expectedParts, isUnmet } from '../live/expected/text.js';
+import { areAllServing, expectedVerdicts, isSiteDown, isUnmet } from '../live/expected/text.js';
 import { isUnread } from '../live/outline.js';
 import { clusterPresence, hasMembers, type LastObservation } from '../live/presence.js';
 import { isHealthUnknown } from '../live/status.js';
@@ -19,11 +19,12 @@ import type { ProblemRow, ProblemRows } from './overview.js';
 
 export interface Health {
   readonly tone: 'good' | 'warn' | 'bad' | 'muted' | 'accent';
+  /** The one verdict that matters most. */
   readonly text: string;
+  /** The other verdicts and their figures. */
+  readonly details?: readonly string[];
   /** When it was read; absent if that is not known, or part of the text. */
   readonly asOf?: string;
-  /** For a narrow place; absent if it is the text. */
-  readonly short?: string;
 }
 
 /** What the window knows beside the live state, and how it words things. */
@@ -94,25 +95,26 @@ function errorHeadline({ code, problems: [first] }: ProblemRow, { machineOf }: H
 
 type Watched = LastObservation & { readonly watching: boolean };
 
-/** Returns the cluster's health. It leads with what the document expects, which also decides its tone. */
+/** Returns the cluster's health. It leads with what the document expects, unless something else is worse. */
 export function headlineOf(live: Watched, context: HeadlineContext): Health {
   const health = clusterHeadline(live, context);
   const expected = live.liveState?.expected ?? [];
   // Nothing is current before the cluster has answered, except a site's response.
   const current = health.asOf === undefined ? expected.filter((one) => 'address' in one) : expected;
-  if (current.length === 0 || !live.watching) return health;
-  const lead = expectedParts(current).map(context.say).join(' · ');
-  if (areAllServing(current))
-    return health.tone === 'good'
-      ? { ...health, text: lead }
-      : { ...health, text: `${lead} · ${health.text}`, short: health.short ?? health.text };
-  const otherTone = health.tone === 'good' ? 'muted' : health.tone;
-  const rest = health.tone === 'good' ? context.say(CONSUL_IS_HEALTHY) : health.text;
+  const [lead, ...others] = expectedVerdicts(current).map(context.say);
+  if (lead === undefined || !live.watching) return health;
+  const { text, details = [] } = health;
+  const isServing = areAllServing(current);
+  const fallsShort = current.some(isUnmet);
+  if (isServing && health.tone === 'good') return { ...health, text: lead, details: others };
+  const hasFault = health.tone === 'bad' || (health.tone === 'warn' && !fallsShort);
+  if (isServing || (hasFault && !current.some(isSiteDown)))
+    return { ...health, details: [...details, lead, ...others] };
   return {
     ...health,
-    tone: current.some(isUnmet) ? 'bad' : otherTone,
-    text: `${lead} · ${rest}`,
-    short: health.tone === 'bad' ? (health.short ?? health.text) : lead,
+    tone: fallsShort ? 'bad' : 'muted',
+    text: lead,
+    details: [...others, text, ...details],
   };
 }
 
@@ -164,29 +166,22 @@ function clusterHeadline(live: Watched, context: HeadlineContext): Health {
     ...(liveState.expected && { expected: liveState.expected }),
   };
   const [down, crashed] = [downParts(applications), failedParts(applications)];
-  const joined = (...parts: readonly Message[]): string => parts.map((part) => say(part)).join(' · ');
-  const withFailures = (fault: Message, tone: Health['tone'] = 'warn'): Health => ({
-    tone,
-    text: joined(...down, fault, ...crashed),
-    asOf,
-  });
-  // A catalog that cannot be read proves no outage.
-  const unknown: Health = {
-    tone: crashed.length > 0 ? 'warn' : 'muted',
-    text: joined(msg`Health unknown`, ...crashed),
-    asOf,
+  const inOrder = (tone: Health['tone'], ...parts: readonly Message[]): Health => {
+    const [text = '', ...details] = parts.map(say);
+    return { tone, text, details, asOf };
   };
+  const withFailures = (...fault: readonly Message[]): Health =>
+    inOrder('warn', ...down, ...fault, ...crashed);
+  // A catalog that cannot be read proves no outage.
+  const unknown = inOrder(crashed.length > 0 ? 'warn' : 'muted', msg`Health unknown`, ...crashed);
   if (isHealthUnknown({ problems: liveState.problems.filter((one) => !one.expected) })) return unknown;
   const alive = nodes.filter((node) => node.status === 'alive' && node.container !== 'exited').length;
   const muted = new Set(liveState.problems.flatMap(({ code, node }) => (code === 'node-muted' ? node : [])));
   const leaders = datacenters.map((dc) => dc.leader);
   const isLeaderless = leaders.includes(null) || problems.some(({ code }) => code === 'quorum-lost');
-  if (isLeaderless) {
-    const health = withFailures(msg`No leader · writes have stopped`, 'bad');
-    return { ...health, short: say(msg`No leader · writes have stopped`) };
-  }
+  if (isLeaderless) return inOrder('bad', msg`No leader`, msg`writes have stopped`, ...down, ...crashed);
   const expected = nodes.filter(({ name, status }) => status === 'alive' || !muted.has(name)).length;
-  if (alive < expected) return withFailures(msg`Degraded · ${alive} of ${nodes.length} alive`);
+  if (alive < expected) return withFailures(msg`Degraded`, msg`${alive} of ${nodes.length} alive`);
   const old = datacenters.find((dc) => dc.staleSince !== null);
   if (old !== undefined) return withFailures(msg`No response from ${old.name}`);
   const cut = liveState.wan.find(({ state }) => state === 'cut');
@@ -197,20 +192,16 @@ function clusterHeadline(live: Watched, context: HeadlineContext): Health {
   );
   if (error !== undefined) return withFailures(errorHeadline(error, context));
   if (liveState.problems.some(({ code }) => UNREAD.has(code))) return unknown;
-  const besideConsul = (main: Message, ...others: readonly Message[]): Health => ({
-    tone: 'warn',
-    text: joined(main, ...others, CONSUL_IS_HEALTHY),
-    short: say(main),
-    asOf,
-  });
-  const [mainFailure, ...otherFailures] = failureParts(applications);
-  if (mainFailure !== undefined) return besideConsul(mainFailure, ...otherFailures);
+  const besideConsul = (...faults: readonly Message[]): Health =>
+    inOrder('warn', ...faults, CONSUL_IS_HEALTHY);
+  const failures = failureParts(applications);
+  if (failures.length > 0) return besideConsul(...failures);
   const hosts = liveState.problems.flatMap((problem) =>
     problem.code === 'host-unreachable' && !pending.includes(problem) ? [problem.host ?? ''] : [],
   );
   if (hosts.length > 0) {
     const names = namesOr(hosts, msg`${hosts.length} hosts`);
-    return { tone: 'warn', text: say(msg`Consul is healthy · cannot reach ${names} over SSH`), asOf };
+    return besideConsul(msg`Cannot reach ${names} over SSH`);
   }
   if (unread.some(({ isPending }) => isPending)) return { tone: 'muted', text: say(msg`connecting…`) };
   if (applications.isPartlyUnread) return besideConsul(NOT_READ);

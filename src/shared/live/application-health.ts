@@ -64,7 +64,7 @@ export const afterExpected = (expected: ApplicationHealth['expected'], title: Me
   joined([...expectedParts(expected), title]) ?? title;
 
 /** Returns what is not well in a cluster whose Consul is healthy; undefined if there is nothing. */
-export function caveatOf(health: ApplicationHealth): Message | undefined {
+function caveatOf(health: ApplicationHealth): Message | undefined {
   const failures = failureParts(health);
   const parts = failures.length === 0 && health.isPartlyUnread ? [NOT_READ] : failures;
   if (parts.length === 0 && areAllServing(health.expected)) return undefined;

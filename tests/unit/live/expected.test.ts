@@ -252,7 +252,18 @@ it('reports a service once, offers no mute for it, and lets no change wait for i
 it.each<[string, string, string, Evidence]>([
   ['Consul is healthy', 'Consul is healthy', 'good', expecting(undefined)],
   ['1 of 1 service up', '1 of 1 service up', 'good', expecting(TWO, web(BOTH))],
-  ['shop.example is up · 1 of 1 service', '', 'good', expecting({}, web(BOTH), visited('up'))],
+  [
+    'shop.example is up · 1 of 1 service',
+    'shop.example is up · 1 of 1 service up',
+    'good',
+    expecting({}, web(BOTH), visited('up')),
+  ],
+  [
+    'shop.example is up · 0 of 1 service · unhealthy',
+    '0 of 1 service up · shop.example is up · Consul is healthy',
+    'bad',
+    expecting({}, visited('up')),
+  ],
   ['0 of 1 service up · unhealthy', '0 of 1 service up · Consul is healthy', 'bad', expecting({})],
   [
     '0 of 1 service up · unhealthy',
@@ -296,10 +307,9 @@ it.each<[string, string, string, Evidence]>([
     time: String,
     machineOf: String,
   };
-  expect(headlineOf({ liveState, watching: true, hostPresence: 'present' }, context)).toMatchObject({
-    text: headline || title,
-    tone,
-  });
+  const health = headlineOf({ liveState, watching: true, hostPresence: 'present' }, context);
+  expect([health.text, ...(health.details ?? [])]).toEqual(headline.split(' · '));
+  expect(health.tone).toBe(tone);
 });
 
 it('takes silence for unknown while this computer reaches no host, but not an error page', () => {
