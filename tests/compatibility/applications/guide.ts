@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 
 /** Returns the pages' YAML examples by the name in their first line. */
 export function guideExamples(language: 'en' | 'zh' = 'en'): ReadonlyMap<string, string> {
-  const pages = ['containers', 'applications', 'recipes']
+  const pages = ['containers', 'grow', 'applications', 'recipes']
     .map((name) => readFileSync(`docs/guide/${language}/${name}.md`, 'utf8'))
     .join('\n');
   return new Map(

@@ -7,7 +7,7 @@ const PARTS = [
   {
     name: 'the path of a newcomer',
     budget: 6_225,
-    paths: /^(README|docs\/install|docs\/guide\/en\/(first-cluster|containers|concepts|production))\.md$/,
+    paths: /^(README|docs\/install|docs\/guide\/en\/(first-cluster|grow|containers|concepts|production))\.md$/,
   },
   { name: 'the tasks', budget: 13_900, paths: /^docs\/guide\// },
   {
