@@ -137,10 +137,11 @@ export async function readBlocked(
     filters: { driver: ['bridge'] },
     abortSignal: AbortSignal.timeout(DOCKER_MS),
   });
-  const own = addresses.filter(({ address }) => ipFamily(address) === 4);
+  // Behind NAT, a route keeps the advertise address local.
+  const own = [advertise, ...addresses.map(({ address }) => address)].filter((one) => ipFamily(one) === 4);
   const places = services
     .map(({ name, address, port }) => ({ service: name, address: address || advertise, port }))
-    .filter(({ address, port }) => port > 0 && own.some((one) => one.address === address));
+    .filter(({ address, port }) => port > 0 && own.includes(address));
   const pids = await sendersAmong(docker, containers, networks);
   const trial = JSON.stringify([firewall, places, [...pids.keys()].sort()]);
   const last = passed.get(connection);

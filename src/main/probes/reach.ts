@@ -2,12 +2,13 @@
 
 import type Docker from 'dockerode';
 import { RaftyardError } from '../../shared/errors.js';
-import type { ReachableFacts } from '../../shared/plan/facts.js';
+import { hasPublicAddress } from '../../shared/probes/host-addresses.js';
 import type { MemberFacts } from '../../shared/probes/members.js';
 import { type Entrance, type HostExposure, NO_MEMBERS, reachOf } from '../../shared/probes/reach.js';
 import { visibleIn } from '../../shared/reading.js';
 import { SEARCH_PATH } from '../../shared/shell/quote.js';
 import { msg } from '../../shared/text/index.js';
+import type { Topology } from '../../shared/topology/types.js';
 import { isGuestInterface, isIpAddress, isLoopback, sameAddress } from '../../shared/values/index.js';
 import { LINES_FUNCTION, sections } from '../host/script-sections.js';
 import type { HostConnection } from '../host/types.js';
@@ -42,13 +43,11 @@ case $found in private-unread*) echo file=unreadable ;; esac
 
 const NEEDS_ROOT = '[ "$(id -u)" = 0 ] || echo file=unreadable\n';
 
-export const hasPublicAddress = (addresses: ReachableFacts['addresses']): boolean =>
-  addresses.some((one) => !one.private && !isGuestInterface(one.interface));
-
 const publishesOnLoopback = (container: Docker.ContainerInspectInfo): boolean =>
   publishedPortsOf(container).some(({ entrances }) => entrances.some(({ address }) => isLoopback(address)));
 
 export interface ExposureRequest {
+  readonly topology: Pick<Topology, 'hosts'>;
   /** Absent without a registrar. */
   readonly labeled?: LabeledProbe | undefined;
   /** Those of the applications. Raftyard's own are left out. */
@@ -74,7 +73,7 @@ export interface Exposure {
 export async function readExposure(
   connection: HostConnection,
   run: RunScript,
-  { labeled, containers, own = [], services, asMember = false }: ExposureRequest,
+  { topology, labeled, containers, own = [], services, asMember = false }: ExposureRequest,
 ): Promise<Exposure> {
   const docker = await connection.docker();
   const onHost = containers.filter(isOnHostNetwork);
@@ -111,7 +110,8 @@ export async function readExposure(
     isHere(address) ? entrancesAt(port, [...published.values()], listeners) : [],
   );
   const rules = parsePrivatePorts(all);
-  const host = { hasPublicAddress: hasPublicAddress(interfaces), rules, hasFirewall: undefined };
+  const isPublic = hasPublicAddress(connection.host, { addresses: interfaces, listeners }, topology.hosts);
+  const host = { hasPublicAddress: isPublic, rules, hasFirewall: undefined };
   // Reading the firewall is slow, and needs root.
   const needsFirewall =
     rules !== undefined &&

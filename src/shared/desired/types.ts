@@ -202,7 +202,7 @@ export interface DesiredNode {
   readonly advertise: string;
   /** Address at which servers of other datacenters reach it. */
   readonly wanAddress: string;
-  /** Behind NAT: the host's own address for which `advertise` stands. Present only with a registrar. */
+  /** Behind NAT: where the registrar's checks connect, if they cannot use `advertise`. */
   readonly localAddress?: string;
   /** Address of the agent's HTTP API as set in the document; absent: the address that Raftyard configures. */
   readonly httpApi?: string;
@@ -281,6 +281,8 @@ export interface GuardSettings {
   readonly api: boolean;
   readonly private?: PrivateRules | undefined;
   readonly labeled?: LabeledRules | undefined;
+  /** The addresses that a route keeps local behind NAT. */
+  readonly local?: readonly string[] | undefined;
 }
 
 /** Where an agent listens. */

@@ -5,6 +5,7 @@ import type { Unreported } from '../consul/unreported.js';
 import type { LogState } from '../desired/agent-config/log.js';
 import type { RegisteredService, Stage } from '../desired/types.js';
 import type { ErrorEnvelope } from '../errors.js';
+import type { CoveringNetwork } from '../probes/covered-members.js';
 import type { ForwardFilter } from '../probes/forwarding.js';
 import type { BlockedService } from '../probes/own-host.js';
 import type { FolderFacts } from '../probes/snapshot-folder.js';
@@ -255,6 +256,8 @@ export interface ReachableFacts extends ObstacleFacts {
   readonly blockedServices?: readonly BlockedService[];
   /** What drops the traffic of containers whose Docker uses nftables; absent if nothing does. */
   readonly forwardFilter?: ForwardFilter;
+  /** The Docker networks that cover other members; absent if none does. */
+  readonly covering?: readonly CoveringNetwork[];
   readonly diskFreeBytes: number;
   readonly workdir: {
     readonly exists: boolean;

@@ -33,6 +33,7 @@ const TRANSIENT: ReadonlySet<IssueCode> = new Set<IssueCode>([
   'dns-names-end',
   'dns-port-wanted',
   'firewall-needs-restart',
+  'network-overlap',
   'not-checked',
   'registrar-image-old',
   'revision-older',

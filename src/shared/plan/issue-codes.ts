@@ -110,6 +110,7 @@ export type IssueCode =
   | 'firewall-needs-restart'
   | 'containers-blocked'
   | 'forwarding-blocked'
+  | 'network-overlap'
   | 'firewall-networks'
   | 'floating-tag'
   | 'foreign-container'

@@ -1,4 +1,5 @@
 /** Why the containers of a host cannot use its resolver, and what ends that. `status`, `lookup` and the plan all judge and word it here. Pure. */
+import { DEFAULT_BRIDGE_ADDRESS } from '../desired/discovered.js';
 import { commandLine } from '../shell/quote.js';
 import { withRestartWarning } from '../text/docker-restart.js';
 import { firstOf, type Message, msg, offering, suggest } from '../text/index.js';
@@ -47,6 +48,8 @@ export interface DnsPath {
   readonly formerAddresses: readonly string[];
   readonly bridge: DockerBridge | undefined;
   readonly hostAddresses: readonly string[];
+  /** The host's own name servers. */
+  readonly upstream: readonly string[];
   /** Present if Raftyard has made the resolver Docker's default. */
   readonly engine?:
     | {
@@ -79,8 +82,19 @@ function engineOutage({ address, formerAddresses, engine }: DnsPath): DnsOutage 
     : { cause: 'bridge-moved', from, to: address, isDefault: true };
 }
 
-function optInOutage({ address, formerAddresses, optedIn }: DnsPath): DnsOutage | undefined {
-  for (const from of formerAddresses) {
+/** Returns the bridge addresses that containers may name in vain. Compose files name Docker's usual one, which not every host has. */
+export function missingBridgeAddresses({
+  formerAddresses,
+  hostAddresses,
+  upstream,
+}: Pick<DnsPath, 'formerAddresses' | 'hostAddresses' | 'upstream'>): readonly string[] {
+  const isUsualKnown = [...hostAddresses, ...upstream].includes(DEFAULT_BRIDGE_ADDRESS);
+  return isUsualKnown ? formerAddresses : [...formerAddresses, DEFAULT_BRIDGE_ADDRESS];
+}
+
+export function optInOutage(path: DnsPath): DnsOutage | undefined {
+  const { address, optedIn } = path;
+  for (const from of missingBridgeAddresses(path)) {
     const left = optedIn.filter(({ servers }) => servers.includes(from) && !servers.includes(address));
     if (left.length > 0)
       return { cause: 'former-address', from, to: address, containers: left.map(({ name }) => name) };
@@ -109,7 +123,7 @@ export function outageMessage(host: string, outage: DnsOutage): Message {
         ? msg`containers on ${host} cannot resolve Consul’s names, because Docker has not been restarted since the resolver was put back into ${outage.path}`
         : msg`containers on ${host} cannot reach the resolver, because Docker still gives them ${outage.from}, the address that its bridge had before it moved`;
     case 'former-address':
-      return msg`some containers on ${host} (${firstOf(outage.containers)}) cannot reach the resolver, because they ask ${outage.from}, and Docker’s bridge has moved to ${outage.to}`;
+      return msg`some containers on ${host} (${firstOf(outage.containers)}) cannot reach the resolver, because they ask ${outage.from}, but Docker’s bridge has the address ${outage.to}`;
     case 'firewall':
       return msg`containers on ${host} cannot reach the resolver, because a firewall rule blocks their queries to ${outage.address} from these networks: ${firstOf(outage.networks)}`;
   }

@@ -70,7 +70,6 @@ function hosts({
       ? host
       : {
           ...host,
-          addresses: host.addresses.map((one) => ({ ...one, private: !isPublic })),
           workdir: { ...host.workdir, files: [...host.workdir.files, ...files] },
           containerApi: {
             bridge: { interface: 'docker0', address: '172.17.0.1' },
@@ -80,6 +79,7 @@ function hosts({
             private: { state: 'missing', bridges: [], sshPort: 22, ...ways },
             labeled: {
               isSet: rules !== undefined,
+              ...(!isPublic && { isPrivate: true as const }),
               ...(rules && { installed: { ...rules, api: false } }),
               ...labeled,
             },

@@ -3,7 +3,7 @@ import type Docker from 'dockerode';
 import { bridgeIn, formerBridgesIn } from '../../../shared/capabilities/dns/desired/resolver.js';
 import { engineFile, factsOf } from '../../../shared/capabilities/dns/plan/engine-need.js';
 import type { DnsFacts } from '../../../shared/plan/capability-data/dns.js';
-import { outageOn } from '../../../shared/probes/dns-outage.js';
+import { optInOutage, outageOn } from '../../../shared/probes/dns-outage.js';
 import { visibleIn } from '../../../shared/reading.js';
 import { defined } from '../../../shared/values/defined.js';
 import { attempt } from '../../consul/reading.js';
@@ -38,17 +38,19 @@ export async function outageFacts(
           await attempt(readEngineServers(connection, { ...question, containers: async () => containers })),
         )
       : undefined;
+  const surroundings = {
+    formerAddresses,
+    bridge,
+    hostAddresses: facts.addresses.map((one) => one.address),
+    upstream: dns.resolvers,
+    engine: mustBeDefault ? { path, inFile, given } : undefined,
+    optedIn: optedInAmong(containers),
+  };
+  // Before the host has a resolver, only the containers' own options can be wrong.
   const outage =
     address === undefined
-      ? undefined
-      : outageOn({
-          address,
-          formerAddresses,
-          bridge,
-          hostAddresses: facts.addresses.map((one) => one.address),
-          engine: mustBeDefault ? { path, inFile, given } : undefined,
-          optedIn: optedInAmong(containers),
-        });
+      ? dns.bridge && optInOutage({ ...surroundings, address: dns.bridge.address })
+      : outageOn({ ...surroundings, address });
   const resolverAddresses = [...formerAddresses, ...(address === undefined ? [] : [address])];
   return {
     ...(history.wasMadeDefault && { wasMadeDefault: true }),

@@ -2,7 +2,12 @@
 import type Docker from 'dockerode';
 import { RESOLVER_LABEL } from '../../../shared/capabilities/dns/desired/resolver.js';
 import { oncePer } from '../../../shared/memo.js';
-import { type DnsOutage, type DnsPath, outageOn } from '../../../shared/probes/dns-outage.js';
+import {
+  type DnsOutage,
+  type DnsPath,
+  missingBridgeAddresses,
+  outageOn,
+} from '../../../shared/probes/dns-outage.js';
 import { complete, type Gap, gapOf, type Listed, partial, visibleIn } from '../../../shared/reading.js';
 import { isOpenable } from '../../../shared/shell/firewall.js';
 import { msg } from '../../../shared/text/index.js';
@@ -100,12 +105,12 @@ export async function readOutage(host: HostWithResolver): Promise<Listed<DnsOuta
         containers: () => witnessesOn(host, running),
       })
     : undefined;
-  const needsOptions = formerAddresses.length > 0 || hostAddresses?.includes(address) === false;
+  const known = { formerAddresses, hostAddresses: hostAddresses ?? [address], upstream: settings.upstream };
+  const needsOptions = missingBridgeAddresses(known).length > 0 || !known.hostAddresses.includes(address);
   const outage = outageOn({
+    ...known,
     address,
-    formerAddresses,
     bridge: defaultBridgeAmong(networks),
-    hostAddresses: hostAddresses ?? [address],
     engine: isDefault ? { path, inFile, given } : undefined,
     optedIn: needsOptions ? optedInAmong(await running()) : [],
   });

@@ -19,6 +19,7 @@ import type { InspectedContainer } from '../../../shared/capabilities/registrar/
 import { cleanField } from '../../../shared/clean.js';
 import type { LabeledPort } from '../../../shared/desired/labeled-ports.js';
 import type { LabeledContainer, LabeledPortFacts } from '../../../shared/plan/capability-data/port-guard.js';
+import { hasPublicAddress } from '../../../shared/probes/host-addresses.js';
 import { registrarSettingsOf } from '../../../shared/topology/registrar-preview.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { defined } from '../../../shared/values/defined.js';
@@ -146,7 +147,7 @@ function isInSharedNetwork(line: string): boolean {
 
 /** Returns undefined if the document has no registrar, and the host closes no labeled ports. @param all the output of {@link LABELED_SCRIPT} */
 export async function labeledPortFacts(
-  { topology, engine, output }: InspectedHost,
+  { connection, topology, facts, engine, output }: InspectedHost,
   all: Sections,
   takesOver: boolean,
 ): Promise<LabeledPortFacts | undefined> {
@@ -161,5 +162,6 @@ export async function labeledPortFacts(
     ...defined({ installed, named }),
     ...(engine && (await publishedOn(topology, engine, words))),
     ...(output.get('addr')?.some(isInSharedNetwork) && { hasSharedNetwork: true }),
+    ...(!hasPublicAddress(connection.host, facts, topology.hosts) && { isPrivate: true }),
   };
 }

@@ -18,6 +18,7 @@ import {
 import { LINES_FUNCTION, sections } from '../../host/script-sections.js';
 import type { CapabilityFacts, InspectedHost } from '../contract.js';
 import { LABELED_SCRIPT, labeledPortFacts } from './labeled-facts.js';
+import { addressesBehindNat, LOCAL_ADDRESS_SCRIPT, localAddressFacts } from './local-address-facts.js';
 import { isLeftover, ownerOf } from './owner.js';
 import { PRIVATE_SCRIPT, privatePortFacts } from './private-facts.js';
 import { SCRIPT_FUNCTIONS } from './script-lists.js';
@@ -47,7 +48,7 @@ fi
 for service in /etc/systemd/system/raftyard-api-guard-*.service; do
   if [ "\${service##*/}" != "$2" ] && grep -qsxF -e "$4" "$service"; then echo "other_service=$service"; fi
 done
-${LINES_FUNCTION}${PRIVATE_SCRIPT}${LABELED_SCRIPT}exit 0
+${LINES_FUNCTION}${PRIVATE_SCRIPT}${LABELED_SCRIPT}${LOCAL_ADDRESS_SCRIPT}exit 0
 `;
 
 /** Returns the facts of the guard, if the document needs it or the host has files of it. */
@@ -58,7 +59,9 @@ export async function containerApiFacts(inspection: InspectedHost): Promise<Capa
   const hasFiles = facts.workdir.files.some(({ path }) => paths.includes(path));
   const isWanted =
     engine !== undefined && (api === 'containers' || (privatePorts ?? registerContainers) !== undefined);
-  if (!isWanted && !hasFiles) return {};
+  const { wanted, former } = addressesBehindNat(inspection);
+  const mayNeedRoute = engine !== undefined && (wanted ?? former) !== undefined;
+  if (!isWanted && !hasFiles && !mayNeedRoute) return {};
   const networks = (await engine?.networks())?.filter(({ Driver }) => Driver === 'bridge') ?? [];
   const name = defaultBridge(networks);
   const places = guardLayout(id, workdir);
@@ -70,28 +73,32 @@ export async function containerApiFacts(inspection: InspectedHost): Promise<Capa
   );
   const all = sections(stdout);
   const takesOver = isWanted && isLeftover(all);
-  const [ofPrivate, labeled] = await Promise.all([
+  const isOurs = takesOver || ownerOf(all) === undefined;
+  const bridgeTrusted = isTrusted(all, name);
+  const [ofPrivate, labeled, local] = await Promise.all([
     privatePortFacts(inspection, all, networks, takesOver),
     labeledPortFacts(inspection, all, takesOver),
+    isOurs ? localAddressFacts(inspection, all, active && !bridgeTrusted) : undefined,
   ]);
-  const isOurs = takesOver || ownerOf(all) === undefined;
+  if (!isWanted && !hasFiles && local === undefined) return {};
   const leftovers = (isOurs ? (all.get('other_service') ?? []) : []).flatMap(
     (path) => /-(\w{8})\.service$/.exec(path)?.[1] ?? [],
   );
   // A removal must know the private and labeled ports even while Docker is down.
-  if (engine === undefined && (ofPrivate ?? labeled) === undefined) return {};
+  if (engine === undefined && (ofPrivate ?? labeled ?? local?.installed) === undefined) return {};
   const guard = all.get('guard')?.[0];
   const atReload = all.get('reload')?.[0];
   return {
     containerApi: {
       ...withAddress(name, facts.addresses),
-      bridgeTrusted: isTrusted(all, name),
+      bridgeTrusted,
       guard: guard === 'set' || guard === 'impossible' ? guard : 'missing',
       watched: all.has('watched'),
       ...(atReload === 'held' || atReload === 'lost' ? { atReload } : {}),
       ...(leftovers.length > 0 && { leftovers }),
       ...(ofPrivate && { private: ofPrivate }),
       ...(labeled && { labeled }),
+      ...(local && { local }),
     },
   };
 }

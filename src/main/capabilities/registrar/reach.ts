@@ -41,6 +41,7 @@ export async function exposureOf(
 ): Promise<Exposure | undefined> {
   const own = new Set(containers.flatMap((one) => (one.own ? one.id : [])));
   const read = readExposure(connection, scriptRunner(connection), {
+    topology,
     labeled: labeledPortsIn(topology),
     containers: inspected.filter(({ Id }) => !own.has(Id)),
     own: inspected.filter(({ Id }) => own.has(Id)),

@@ -43,6 +43,7 @@ import type { NodeLocation } from '../agents/servers.js';
 import { MAIN_PARTS } from '../capabilities.js';
 import type { MarkedHost } from '../lineage/matching.js';
 import { containerOf, runningServers } from './containers.js';
+import { readCovering } from './covered-members.js';
 import { readForwarding } from './forwarding.js';
 import { runHealthChecks } from './health-checks.js';
 import { readHostHealth, readWorkAlone } from './host-health.js';
@@ -269,6 +270,7 @@ async function surveyHost(
     blocked,
     emptyMetadata,
     forwardFilter,
+    covering,
   ] = await Promise.all([
     observer.on(host.name, signal, async (connection, own) =>
       readHostHealth(connection, topology, {
@@ -291,6 +293,7 @@ async function surveyHost(
     visit && readBlockedServices(round, visit.place),
     visit && readEmptyMetadata(visit),
     visit && readForwarding(round, host),
+    visit && readCovering(round, host),
     // Later requests then take one round trip.
     ready !== undefined &&
       visit?.node.role === 'server' &&
@@ -332,6 +335,7 @@ async function surveyHost(
     ...(isAgentOpen && { isAgentOpen }),
     ...(emptyMetadata && { emptyMetadata }),
     ...(forwardFilter && { forwardFilter }),
+    ...(covering && { covering }),
   };
 }
 

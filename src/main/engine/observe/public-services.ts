@@ -152,6 +152,7 @@ export async function readPublicServices(
   const read = await observer.on(host, signal, (connection) =>
     readExposure(connection, scriptRunner(connection, readsAsRoot), {
       ...inspected.value,
+      topology,
       labeled,
       services,
     }),

@@ -6,6 +6,7 @@ import { defined } from '../../../shared/values/defined.js';
 import type { InspectedHost } from '../../capabilities/contract.js';
 import { attempt } from '../../consul/reading.js';
 import { followsFirewalld } from '../../host/firewall/index.js';
+import { peersOf, readCoveringNetworks } from '../../probes/covered-members.js';
 import { readForwardFilter } from '../../probes/forwarding.js';
 import { namedBridges, readBlocked } from '../../probes/own-host.js';
 import { scriptRunner } from '../../probes/unprompted.js';
@@ -42,14 +43,26 @@ async function forwardingFacts({
   return defined({ forwardFilter, unread: unread.forwarding && unread });
 }
 
+async function coveringFacts({
+  connection,
+  topology,
+  engine,
+}: InspectedHost): Promise<Pick<ReachableFacts, 'covering'>> {
+  if (engine === undefined || peersOf(topology, connection.host).length === 0) return {};
+  const networks = await engine.networks();
+  const covering = await readCoveringNetworks(scriptRunner(connection), topology, connection.host, networks);
+  return covering.length === 0 ? {} : { covering };
+}
+
 export async function containerAccessFacts(inspection: InspectedHost): Promise<Partial<ReachableFacts>> {
   const { connection, engine, facts, options } = inspection;
   const { kind, active } = facts.firewall;
   const isStopped = kind === 'firewalld' && !active && facts.workdir.state?.firewallDisabled === true;
   const ignores = isStopped && engine !== undefined && !(await followsFirewalld(connection, options));
-  const [ofResolver, ofForwarding] = await Promise.all([
+  const [ofResolver, ofForwarding, ofNetworks] = await Promise.all([
     resolverFacts(inspection),
     forwardingFacts(inspection),
+    coveringFacts(inspection),
   ]);
-  return { ...ofResolver, ...ofForwarding, ...(ignores && { ignoresFirewalld: true }) };
+  return { ...ofResolver, ...ofForwarding, ...ofNetworks, ...(ignores && { ignoresFirewalld: true }) };
 }

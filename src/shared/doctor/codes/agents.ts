@@ -214,6 +214,10 @@ export const JOIN_CODES = {
     msg`The FORWARD policy of iptables cuts off a host’s containers`,
     msg`Accept Docker’s bridges in that chain.`,
   ),
+  'network-overlap': entry(
+    msg`A Docker network covers the address of another member`,
+    msg`Give that network another subnet.`,
+  ),
   /** Targets: addresses of servers that it could join. */
   'not-joining': entry(
     msg`An agent has no working address to join`,

@@ -168,10 +168,13 @@ function failure(net: Network, from: Space, instance: Instance, to: Place, { res
   const home = homeOf(net, instance) ?? from.host;
   const at = placeText(to);
   const end = net.destination({ host: home }, to, 'tcp');
+  const isMember = net.agentsOn(from.host).length > 0;
   const ofAddress =
     withoutIpv6(from, to) ??
     withoutWanAddress(net, from, home, to) ??
-    (result === 'silent' ? (keptPrivate(net, from, home, to) ?? closedByLabel(from, home, to)) : undefined);
+    (result === 'silent'
+      ? (keptPrivate(net, from, home, to) ?? closedByLabel(from, home, to, isMember))
+      : undefined);
   if (ofAddress !== undefined) return ofAddress;
   const isElsewhere = from.space !== undefined && end?.host !== from.host;
   if (isElsewhere && net.try({ host: from.host }, to)?.result === 'open')

@@ -70,11 +70,49 @@ function codeOf(tests: readonly PortTest[]): FaultCode {
   return has('lan') ? 'gossip-blocked' : has('rpc') ? 'rpc-blocked' : 'udp-blocked';
 }
 
+/** Returns the hosts that the Docker networks of a host cover. */
+function coveredOn({ evidence }: Case, host: string | undefined): string[] {
+  const { covering } = evidence.survey.hosts.find((one) => one.host === host) ?? {};
+  return ((covering && visibleIn(covering)) ?? []).flatMap(({ hosts }) => hosts);
+}
+
+/** The replies take the wrong way too, so such a link fails in both directions. */
+function isCovered(c: Case, { from, to }: PortTest): boolean {
+  const [one = '', other = ''] = [from, to].map((node) => c.hostOf.get(node));
+  return coveredOn(c, one).includes(other) || coveredOn(c, other).includes(one);
+}
+
+const overlaps: CauseRule = (c) =>
+  c.problems.map((shownBy) => {
+    const { code, datacenter, host, message, hint } = shownBy;
+    if (code !== 'network-overlap' || host === undefined) return undefined;
+    const ends = [host, ...coveredOn(c, host)];
+    const ofEnds = ofNodes(
+      c,
+      datacenter,
+      [...c.hostOf].flatMap(([node, own]) => (ends.includes(own) ? node : [])),
+    );
+    return {
+      code,
+      datacenter,
+      host,
+      message,
+      next: hint,
+      shownBy,
+      evidence: testsSeen(
+        c,
+        portTests(c).filter((test) => test.result === 'blocked' && isCovered(c, test)),
+      ),
+      explains: (problem) =>
+        problem === shownBy || (ofEnds(problem) && problem.code !== 'container-not-running'),
+    };
+  });
+
 /** Returns the blocked tests by the node at fault: the one whose host has a rule against them, or else the one that most of them share. If there are several, each with a firewall, every one blocks what it receives. */
 function blamedInLan(c: Case) {
   const agentOf = (name: string) => c.agents.find(({ node }) => node === name);
   const tests = portTests(c)
-    .filter(({ result, purpose }) => result === 'blocked' && purpose !== 'wan')
+    .filter((test) => test.result === 'blocked' && test.purpose !== 'wan' && !isCovered(c, test))
     .map((test) => {
       const [from, to] = [agentOf(test.from), agentOf(test.to)];
       const outward = from && to && ruleAgainst(test, from, to);
@@ -325,6 +363,6 @@ const notJoining: CauseRule = (c) =>
     }),
   );
 
-export const PORT_RULES = [blockedInLan];
+export const PORT_RULES = [overlaps, blockedInLan];
 export const JOIN_RULES = [notJoining];
 export const WAN_RULES = [formerDatacenter, blockedInWan];

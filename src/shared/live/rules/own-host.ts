@@ -1,4 +1,5 @@
-/** The rules about a firewall between containers and their own host, or other machines. */
+/** The rules about what a host puts between its containers and itself, or other machines. */
+import { coveringText } from '../../probes/covered-members.js';
 import { forwardingText } from '../../probes/forwarding.js';
 import { blockedHint, blockedMessage } from '../../probes/own-host.js';
 import { visibleIn } from '../../reading.js';
@@ -42,4 +43,16 @@ export const FORWARDING_RULE: Rule = rule({
     const { message, hint } = forwardingText(host, forwardFilter);
     return [problem('forwarding-blocked', place, message, hint)];
   },
+});
+
+export const OVERLAP_RULE: Rule = rule({
+  subject: msg`the subnets of Docker’s networks`,
+  codes: ['network-overlap'],
+  over: eachHost,
+  needs: ({ covering }) => covering && { covering },
+  check: ({ covering }, { place, host }) =>
+    covering.map((network) => {
+      const { message, hint } = coveringText(host, network);
+      return problem('network-overlap', place, message, hint);
+    }),
 });

@@ -5,7 +5,7 @@ import type { LabeledPort, LabeledRules } from '../../desired/labeled-ports.js';
 import type { GuardSettings, PrivateRules } from '../../desired/types.js';
 import type { Message } from '../../text/index.js';
 
-/** Collected if the document has `api: containers`, `privatePorts` or a registrar, or if the host still has files of the guard. */
+/** Collected if the document has `api: containers`, `privatePorts` or a registrar, or if the host is behind NAT or still has files of the guard. */
 export interface ContainerApiFacts {
   /** Absent if Docker has no default bridge with an IPv4 address. */
   readonly bridge?: Bridge;
@@ -23,6 +23,19 @@ export interface ContainerApiFacts {
   readonly private?: PrivatePortFacts;
   /** Present if the document has a registrar, or the host's script closes labeled ports. */
   readonly labeled?: LabeledPortFacts;
+  /** Present if the host keeps an address local, or should. */
+  readonly local?: LocalAddressFacts;
+}
+
+export interface LocalAddressFacts {
+  /** What the host's script has; absent if it keeps no address local. */
+  readonly installed?: { readonly addresses: readonly string[]; readonly api: boolean };
+  /** The routes of that script exist. */
+  readonly isSet: boolean;
+  /** The advertise address, if it needs a route. */
+  readonly wanted?: string;
+  /** The same for the address that the agent advertises until it moves. */
+  readonly former?: string;
 }
 
 export interface LabeledPortFacts {
@@ -40,6 +53,8 @@ export interface LabeledPortFacts {
   readonly direct?: readonly LabeledContainer[];
   /** The host has an interface in exactly the network that Linode shares between its customers. */
   readonly hasSharedNetwork?: true;
+  /** The host has no public address. */
+  readonly isPrivate?: true;
 }
 
 export interface LabeledContainer {

@@ -2,6 +2,7 @@
 
 import { hooks } from '../../capabilities/contract/index.js';
 import { groupBy } from '../../group-by.js';
+import { isPublicAddress } from '../../probes/host-addresses.js';
 import { keepCase, msg, nameList } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
 import { isGlobalAddress, sameAddress } from '../../values/index.js';
@@ -86,12 +87,15 @@ function addresses({ facts, topology, advertise, add }: Subject): void {
   const known = facts.addresses.some((entry) => sameAddress(entry.address, advertise));
   const host = topology.hosts.find((entry) => entry.name === facts.host);
   const reserved = all.filter((entry) => entry.private);
-  if (!known && facts.addresses.length > 0) {
+  const isMissing = !known && facts.addresses.length > 0;
+  if (isMissing && isPublicAddress(advertise)) {
+    add('address', 'note', msg`Advertises ${advertise}, which is on none of its interfaces, as behind NAT`);
+  } else if (isMissing) {
     add(
       'address',
       'warning',
       msg`The advertise address ${advertise} is not on any interface of the host (NAT?)`,
-      msg`Set \`advertise\` to an address that the other hosts can reach: ${all.map((entry) => entry.address)}.`,
+      msg`Correct \`advertise\`, unless the other hosts reach this host at that address.`,
     );
   } else if (reserved.length > 1 && host?.advertise === host?.address) {
     add(
@@ -110,7 +114,7 @@ function addresses({ facts, topology, advertise, add }: Subject): void {
       'address',
       'warning',
       msg`The host advertises its public address ${advertise}, although it also has ${reserved[0].address} on ${reserved[0].interface}`,
-      msg`If the other hosts reach that address, set \`advertise\` to it. Otherwise the traffic between services crosses the public network unencrypted.`,
+      msg`The traffic between services crosses the public network unencrypted. To test whether the hosts reach each other at private addresses, run \`raftyard init --private-network\` with them.`,
     );
   } else {
     add('address', 'ok', msg`Advertises ${advertise}`);

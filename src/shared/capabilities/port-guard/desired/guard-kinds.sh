@@ -54,4 +54,7 @@ remove_rules() {
   nft_remove && each_program iptables_remove && { [ "$1" != labeled ] || remove_state; }
 }
 
-guard_remove() { remove_rules api && remove_rules private && remove_rules labeled && rm -f "$lookalikes_file" "$events_file" "$stamp_file"; }
+guard_remove() {
+  remove_rules api && remove_rules private && remove_rules labeled && remove_routes '' &&
+    rm -f "$lookalikes_file" "$events_file" "$stamp_file"
+}

@@ -71,6 +71,7 @@ keep_rules() {
   good='' monitor='' is_monitored=''
   while sleep "$watch_seconds"; do
     announce_round "$@"
+    has_routes || add_routes
     if bridges_changed; then good=; fi
     if [ -n "$good" ] && is_quiet; then continue; fi
     ## What is reported from here on is left for the next round.

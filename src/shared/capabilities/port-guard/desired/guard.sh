@@ -1,6 +1,7 @@
 #!/bin/sh
 # Drops connections to Consul's HTTP API that come neither from this host nor from its containers, and connections to the private ports
-# that do not come from the cluster. The ports of labeled containers also accept private addresses.
+# that do not come from the cluster. The ports of labeled containers also accept private addresses. Behind NAT, it also keeps the
+# advertise address local.
 #
 #   consul-api-guard.sh            set the rules
 #   consul-api-guard.sh --check    exit with 0 if they are set
@@ -9,10 +10,13 @@
 #   consul-api-guard.sh --wait     wait until --watch protects them from a reload of the firewall
 #   consul-api-guard.sh --remove   remove them
 
-: "${rules_version:?}"
+: "${rules_version:?}" "${local_addresses?}"
 export LC_ALL=C
 
-guard_is_set() { for each in api private labeled; do if use $each; then is_set $each || return 1; fi; done; }
+guard_is_set() {
+  for each in api private labeled; do if use $each; then is_set $each || return 1; fi; done
+  has_routes
+}
 
 ## One kind of rules is set even if another fails.
 guard_set() {
@@ -21,6 +25,7 @@ guard_set() {
   for each in api private labeled; do
     if use $each; then set_rules $each; else remove_rules $each; fi || failed=1
   done
+  { add_routes && remove_routes "$local_addresses"; } || failed=1
   return $failed
 }
 

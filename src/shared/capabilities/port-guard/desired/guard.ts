@@ -9,6 +9,7 @@
 
 import { API_PORT } from '../../../consul/index.js';
 import type { DesiredFile, GuardSettings } from '../../../desired/types.js';
+import { sha256Hex } from '../../../digest.js';
 import { GATEWAY_BRIDGE } from '../../../shell/bridge-rules.js';
 import { functionsText, type ProgramValues, programText } from '../../../shell/program.js';
 import { commandLine } from '../../../shell/quote.js';
@@ -16,6 +17,7 @@ import { SYSTEMD_LIST, unitQuote } from '../../../shell/systemd.js';
 import { WEB_PORTS } from '../../../topology/public-ports.js';
 import { registrarPaths } from '../../registrar/desired/paths.js';
 import GUARD from './guard.sh?raw';
+import ADDRESS from './guard-address.sh?raw';
 import FILTERS from './guard-filters.sh?raw';
 import HOLD from './guard-hold.sh?raw';
 import INTERFACES from './guard-interfaces.sh?raw';
@@ -133,9 +135,12 @@ const labeledValues = (guard: string, rules: GuardSettings['labeled'], pipe: str
   ),
 });
 
+/** Each cluster has its own, so that removing the guard of a destroyed one leaves its successor's routes. */
+const routeMetricOf = (guard: string): number => 10_000 + Number.parseInt(sha256Hex(guard).slice(0, 4), 16);
+
 const valuesOf = (
   guard: string,
-  { bridge, api, private: rules, labeled }: GuardSettings,
+  { bridge, api, private: rules, labeled, local = [] }: GuardSettings,
   pipe: string,
 ): ProgramValues => ({
   guard,
@@ -161,9 +166,11 @@ const valuesOf = (
   ethernet_prefixes: ETHERNET_PREFIXES.join(' '),
   outer_interfaces: rules?.dns?.interfaces.join(' ') ?? '',
   ...labeledValues(guard, labeled, pipe),
+  local_addresses: local.join(' '),
+  route_metric: routeMetricOf(guard),
 });
 
-const FUNCTIONS = [FILTERS, INTERFACES, KINDS, PRIVATE_RULES, LABELED_RULES, LABELED, HOLD];
+const FUNCTIONS = [FILTERS, INTERFACES, KINDS, PRIVATE_RULES, LABELED_RULES, LABELED, HOLD, ADDRESS];
 
 /**
  * Returns the functions of the guard's program, for probes and steps.
@@ -175,9 +182,16 @@ export const guardFunctions = (guard: string, settings: GuardSettings, pipe = ''
 
 const DOCKER = 'docker.service snap.docker.dockerd.service';
 
+function descriptionOf({ api, labeled }: GuardSettings): string {
+  if (labeled !== undefined) return 'Keep the internet from the ports of labeled containers';
+  return api
+    ? "Keep other machines from Consul's HTTP API on Docker's bridge"
+    : "Keep Consul's advertise address local behind NAT";
+}
+
 /** Not after remote-fs.target, because a container of this host may serve one of those file systems. */
-const beforeDocker = (script: string, hasLabeled: boolean): string =>
-  `Description=${hasLabeled ? 'Keep the internet from the ports of labeled containers' : "Keep other machines from Consul's HTTP API on Docker's bridge"}
+const beforeDocker = (script: string, settings: GuardSettings): string =>
+  `Description=${descriptionOf(settings)}
 RequiresMountsFor=${unitQuote(script)}
 Before=${DOCKER}`;
 
@@ -202,7 +216,7 @@ function serviceOf({ script }: GuardLayout, settings: GuardSettings): string {
   const wait = hasPrivate || hasLabeled ? `\nExecStartPost=${run} --wait` : '';
   return `# Written by Raftyard.
 [Unit]
-${hasPrivate ? BEFORE_NETWORK : beforeDocker(script, hasLabeled)}
+${hasPrivate ? BEFORE_NETWORK : beforeDocker(script, settings)}
 
 [Service]
 ExecStartPre=-${run} --queue

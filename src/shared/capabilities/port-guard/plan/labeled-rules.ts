@@ -3,7 +3,7 @@
 import type { LabeledPort, LabeledRules } from '../../../desired/labeled-ports.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import { WEB_PORTS } from '../../../topology/public-ports.js';
-import { canonicalAddress, coversPort, isGuestInterface, isInterfaceName } from '../../../values/index.js';
+import { canonicalAddress, coversPort, isInterfaceName } from '../../../values/index.js';
 import type { OnHost, PlannedHost } from '../../contract/plan.js';
 import { closedBy, namesPort, portWords } from '../../registrar/labels/guard-list.js';
 import { isInSharedNetwork, publicAmong, TUNNEL_PREFIXES } from '../desired/labeled-ports.js';
@@ -91,9 +91,6 @@ export function closedInUse({ node: { publicPorts = [] }, facts }: OnHost) {
   );
 }
 
-const hasPublicAddress = ({ addresses }: ReachableFacts): boolean =>
-  addresses.some((one) => !one.private && !isGuestInterface(one.interface));
-
 /**
  * Returns the rules of a host that loses its registrar; undefined if it needs none. Its containers keep running, and a database among them
  * must not open to the internet. Without the list of containers, any closed port may be in use.
@@ -101,7 +98,7 @@ const hasPublicAddress = ({ addresses }: ReachableFacts): boolean =>
 export function keptRules(input: OnHost): LabeledRules | undefined {
   const { facts } = input;
   const installed = labeledOn(facts);
-  if (installed === undefined || !hasPublicAddress(facts)) return undefined;
+  if (installed === undefined || facts.containerApi?.labeled?.isPrivate) return undefined;
   const { api: _, ...rules } = installed;
   const inUse = closedInUse(input);
   const kept = [

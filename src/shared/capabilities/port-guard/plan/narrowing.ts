@@ -129,11 +129,13 @@ export function addNarrowing(
   const narrow = (work: NodeWork, needs: readonly string[]): string | undefined => {
     const { first, last } = work.guard ?? {};
     if (first === undefined || last === undefined) return undefined;
+    const { local } = work.held === undefined ? last : first;
     const settings: GuardSettings = {
       bridge: last.bridge,
       api: work.held === undefined ? last.api : first.api,
       private: mayNarrow ? last.private : first.private,
       ...(last.labeled && { labeled: mayNarrow ? last.labeled : first.labeled }),
+      ...(local && { local }),
     };
     if (equal(settings, first)) return undefined;
     const lane = builder.lane(work.node);

@@ -36,14 +36,21 @@ export function filesOf({ node, facts }: OnHost, settings: GuardSettings): reado
 
 /** Returns whether the host has the rules of a guard, and a service that keeps them. */
 function isInForce({ node, facts }: OnHost, settings: GuardSettings): boolean {
-  const { guard, watched, private: privatePorts, labeled } = facts.containerApi ?? {};
+  const { guard, watched, private: privatePorts, labeled, local } = facts.containerApi ?? {};
   const isEnabled = digestAt(facts, guardLayout(node.clusterId, node.workdir).link) !== undefined;
   return (
     (!facts.systemd || (isEnabled && watched === true)) &&
     (!settings.api || guard === 'set') &&
     (settings.private === undefined || privatePorts?.state === 'set') &&
-    (settings.labeled === undefined || labeled?.isSet === true)
+    (settings.labeled === undefined || labeled?.isSet === true) &&
+    (settings.local === undefined || local?.isSet === true)
   );
+}
+
+/** Returns the setting that keeps these addresses local. */
+function keepingLocal(...addresses: readonly (string | undefined)[]): Pick<GuardSettings, 'local'> {
+  const local = addresses.filter((address) => address !== undefined);
+  return local.length === 0 ? {} : { local };
 }
 
 /**
@@ -61,25 +68,31 @@ export function guardNeed(input: PlannedHost, flushed: boolean): GuardNeed | und
   const rules = lastRules(input);
   const labeled = node.labeledPorts === undefined ? keptRules(input) : lastLabeledRules(input);
   const wantsPorts = rules !== undefined || labeled !== undefined;
-  if (!wantsPorts && installed === undefined && (adopted || (node.containerApi && isImpossible)))
+  const leavesHost = adopted && (node.privatePorts ?? node.labeledPorts) === undefined;
+  const { wanted, former } = (leavesHost ? undefined : facts.containerApi?.local) ?? {};
+  const isOnlyForApi = !wantsPorts && (wanted ?? former) === undefined;
+  if (isOnlyForApi && installed === undefined && (adopted || (node.containerApi && isImpossible)))
     return undefined;
-  if (!wantsPorts && !api) return hasGuard(input) ? { first: undefined, last: undefined } : undefined;
-  // The agent listens on the bridge until it is recreated.
+  if (isOnlyForApi && !api) return hasGuard(input) ? { first: undefined, last: undefined } : undefined;
+  // The agent listens on the bridge, and has its former address, until it is recreated.
   const first = {
     bridge,
     api: api || hadApi,
     private: rules && firstRules(input, rules),
     ...(labeled && { labeled: firstLabeledRules(input, labeled) }),
+    ...keepingLocal(wanted, former),
   };
   const isOutdated = filesOf(input, first).some(
     ({ path, content }) => digestAt(facts, path) !== sha256Hex(content),
   );
   const hasLeftovers = facts.containerApi?.leftovers !== undefined;
   const isChanged = isOutdated || flushed || hasLeftovers || !isInForce(input, first);
+  const last = { bridge, api, private: rules, ...(labeled && { labeled }), ...keepingLocal(wanted) };
+  const stays = wantsPorts || api || wanted !== undefined;
   return {
     first,
     ...(isChanged && { before: stateOfGuard(facts, first, isOutdated) }),
-    last: { bridge, api, private: rules, ...(labeled && { labeled }) },
+    last: stays ? last : undefined,
   };
 }
 

@@ -35,16 +35,18 @@ export const outdatedFiles = (lane: Lane, facts: Facts, settings: GuardSettings)
 
 function titleOf(host: string, settings: GuardSettings): Message {
   if (settings.private !== undefined) return msg`Set the private ports of ${host}`;
-  return settings.labeled === undefined
+  if (settings.labeled !== undefined) return msg`Close the labeled ports of ${host} to the internet`;
+  return settings.api
     ? msg`Block API access from other machines on ${host}`
-    : msg`Close the labeled ports of ${host} to the internet`;
+    : msg`Let ${host} reach its own advertise address`;
 }
 
 function removalTitleOf(host: string, had: Omit<GuardSettings, 'bridge'>): Message {
   if (had.private !== undefined) return msg`Remove the rules for private ports from ${host}`;
-  return had.labeled === undefined
+  if (had.labeled !== undefined) return msg`Remove the rules for labeled ports from ${host}`;
+  return had.api
     ? msg`Remove the drop rule for the API from ${host}`
-    : msg`Remove the rules for labeled ports from ${host}`;
+    : msg`Remove the local route from ${host}`;
 }
 
 /** Adds the steps that write a guard's files and set its rules, and returns the ID of the last. */
@@ -58,6 +60,8 @@ export function addGuard(
   const { name, script, unit } = guardLayout(clusterId, workdir);
   for (const file of outdatedFiles(lane, facts, settings)) addFileStep(lane, facts, file, needs);
   const hasOwnPorts = (settings.private?.ports.length ?? 0) > 0;
+  const hasRoute = facts.containerApi?.local?.installed !== undefined;
+  const gainsRoute = settings.local !== undefined && !hasRoute && facts.agent !== undefined;
   const replaces = facts.containerApi?.leftovers;
   const leftovers = (replaces ?? []).map((cluster) => guardLayout(cluster, workdir));
   return lane.add(
@@ -73,6 +77,9 @@ export function addGuard(
       title: titleOf(host, settings),
       before,
       after: effectOf(settings),
+      ...(gainsRoute && {
+        note: msg`A container that has a connection to this host’s own public address must open it again.`,
+      }),
       ...(hasOwnPorts &&
         (installedOn(facts)?.ports.length ?? 0) === 0 && {
           note: msg`Open connections stay. This also closes direct routes from other machines to the containers’ own addresses, such as 172.17.0.2.`,

@@ -53,11 +53,24 @@ function labeledEffects(rules: GuardSettings['labeled']): Message[] {
 }
 
 /** Returns what a guard does. */
-export function effectOf({ api, private: rules, labeled }: Omit<GuardSettings, 'bridge'>): Message {
-  const parts = [...privateEffects(rules), ...labeledEffects(labeled), ...(api ? [API_GUARDED] : [])];
+export function effectOf({
+  api,
+  private: rules,
+  labeled,
+  local = [],
+}: Omit<GuardSettings, 'bridge'>): Message {
+  const parts = [
+    ...privateEffects(rules),
+    ...labeledEffects(labeled),
+    ...(api ? [API_GUARDED] : []),
+    ...named(local, (addresses) => msg`a local route leads ${addresses} to this host`),
+  ];
   const [first = msg`no port is private`] = parts;
   return parts.length <= 1 ? first : msg`${joinReasons(parts)}`;
 }
+
+const withoutRoute = (addresses: readonly string[]): Message[] =>
+  named(addresses, (list) => msg`no local route for ${list}`);
 
 const admittedBy = ({ private: rules, labeled }: Omit<GuardSettings, 'bridge'>): readonly string[] =>
   rules?.admitted ?? labeled?.admitted ?? [];
@@ -95,6 +108,8 @@ export function differenceOf(
     openedBeyond(wanted.private, had.private, (port, from) => msg`port ${port} is not open to ${from} yet`),
     openedBeyond(had.private, wanted.private, (port, from) => msg`port ${port} is still open to ${from}`),
     labeledDifferences(had.labeled, wanted.labeled),
+    withoutRoute(without(wanted.local ?? [], had.local ?? [])),
+    named(without(had.local ?? [], wanted.local ?? []), (addresses) => msg`still local: ${addresses}`),
   ].flat();
   return parts.length === 0 ? ifNone : msg`${joinReasons(parts)}`;
 }
@@ -121,7 +136,7 @@ function otherDifference(
 
 /** Returns how a host's guard differs from a wanted one. */
 export function stateOfGuard(facts: ReachableFacts, wanted: GuardSettings, isOutdated: boolean): Message {
-  const { guard, watched, private: privatePorts, labeled } = facts.containerApi ?? {};
+  const { guard, watched, private: privatePorts, labeled, local } = facts.containerApi ?? {};
   const installed = installedGuard(facts);
   if (facts.containerApi?.leftovers !== undefined)
     return msg`the rules of a destroyed cluster are still in force`;
@@ -132,7 +147,10 @@ export function stateOfGuard(facts: ReachableFacts, wanted: GuardSettings, isOut
     missing.push(msg`the rules for the labeled ports are missing or incomplete`);
   if (wanted.api && guard !== 'set')
     missing.push(msg`the drop rule for port ${API_PORT} is missing or incomplete`);
+  if (local?.isSet === false) missing.push(...withoutRoute(wanted.local ?? []));
   if (missing.length > 0) return msg`${joinReasons(missing)}`;
+  const isOnlyRoute = !wanted.api && (installed?.private ?? installed?.labeled) === undefined;
+  if (installed !== undefined && watched !== true && isOnlyRoute) return msg`the local route may not persist`;
   if (installed !== undefined && watched !== true)
     return installed.private === undefined
       ? msg`the rules for the labeled ports may not persist`
