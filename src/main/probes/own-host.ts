@@ -12,15 +12,11 @@ import { orNull } from '../host/docker/errors.js';
 import { FIREWALL_SCRIPT, parseFirewall } from '../host/firewall/read.js';
 import { LINES_FUNCTION, sections } from '../host/script-sections.js';
 import type { HostConnection } from '../host/types.js';
-import { sendInNamespaces } from './from-namespace.js';
 import { ADDRESSES_SCRIPT, parseAddresses } from './network.js';
+import { connectToAll, Passes } from './tcp-trials.js';
 import type { RunScript } from './unprompted.js';
 
-/** Long enough for a lost first packet to be sent again. */
-const SECONDS = 2;
 const DOCKER_MS = 10_000;
-/** Each probe is a process on the host. */
-const AT_ONCE = 200;
 
 export const AS_ROOT = '[ "$(id -u)" = 0 ] || { echo file=unreadable; exit 0; }\n';
 export const UNTESTED = unavailable(
@@ -113,12 +109,7 @@ interface Trial extends Filtering {
   readonly services: readonly Listener[];
 }
 
-/**
- * The last trial on each connection in which every port was open. A watch repeats it only after a change, or after an hour, because services
- * such as MySQL ban a client that keeps connecting without a login.
- */
-const passed = new WeakMap<HostConnection, { readonly trial: string; readonly at: number }>();
-const PASSED_MS = 3_600_000;
+const passes = new Passes();
 
 /**
  * Returns the services that the host itself reaches over TCP, but some of the containers do not.
@@ -144,29 +135,18 @@ export async function readBlocked(
     .filter(({ address, port }) => port > 0 && own.includes(address));
   const pids = await sendersAmong(docker, containers, networks);
   const trial = JSON.stringify([firewall, places, [...pids.keys()].sort()]);
-  const last = passed.get(connection);
-  if (last?.trial === trial && Date.now() - last.at < PASSED_MS) return complete([]);
+  if (!passes.due(connection, [trial]).has(trial)) return complete([]);
   const send = async (some: typeof places, spaces: readonly (string | undefined)[]) => {
-    const waiting = some.flatMap((place) => spaces.map((space) => ({ ...place, host, space, place })));
-    const tried = [];
-    while (waiting.length > 0) {
-      const probes = waiting.splice(0, AT_ONCE);
-      const outcomes = await sendInNamespaces(
-        (script, args) => run(AS_ROOT + script, args),
-        pids,
-        probes,
-        SECONDS,
-      );
-      tried.push(...probes.map(({ place }, index) => ({ place, result: outcomes[index]?.result })));
-    }
-    return tried;
+    const probes = some.flatMap((place) => spaces.map((space) => ({ ...place, host, space, place })));
+    const outcomes = await connectToAll((script, args) => run(AS_ROOT + script, args), probes, pids);
+    return probes.map(({ place }, index) => ({ place, result: outcomes[index]?.result }));
   };
   const all = await send(places, [...pids.keys()]);
   // A single container may have ended meanwhile.
   const tested = all.filter(({ result }) => result !== 'untested');
   if (tested.length === 0 && all.length > 0) return UNTESTED;
   const failed = new Set(tested.flatMap(({ place, result }) => (result === 'open' ? [] : place)));
-  if (failed.size === 0) passed.set(connection, { trial, at: Date.now() });
+  if (failed.size === 0) passes.record(connection, trial);
   const from = sourcesOf(networks, firewall);
   return complete(
     (await send([...failed], [undefined])).flatMap(({ place, result }) =>

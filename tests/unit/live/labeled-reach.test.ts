@@ -136,5 +136,19 @@ it.each<[string, string[], string, number, boolean]>([
   const admitted = ['203.0.113.2', '10.0.0.0/8', '172.16.0.0/12'];
   const home = { name: 'home', labeledPorts: [{ closed, admitted }] } as unknown as HostSetup;
   const caller = { name: 'caller', addresses } as unknown as HostSetup;
-  expect(closedByLabel({ host: caller }, home, { address, port }) !== undefined).toBe(isRefused);
+  expect(closedByLabel({ host: caller }, home, { address, port }, false) !== undefined).toBe(isRefused);
+});
+
+it('lookup does not blame the label for a member behind NAT, or advise publicPorts for one', () => {
+  const labeledPorts = [{ closed: [{ port: 5432, protocol: 'tcp' }], admitted: ['203.0.113.2'] }];
+  const home = { name: 'home', labeledPorts } as unknown as HostSetup;
+  const causeFor = (advertise: string) => {
+    const containerSources = [{ network: '0.0.0.0/0', address: '10.0.4.11' }];
+    const host = { name: 'caller', addresses: ['10.0.4.11', advertise], containerSources };
+    const from = { host: host as unknown as HostSetup, space: 'web' };
+    return closedByLabel(from, home, { address: '203.0.113.1', port: 5432 }, true);
+  };
+  expect(causeFor('203.0.113.2')).toBeUndefined();
+  expect(causeFor('203.0.113.3')?.code).toBe('instance-blocked');
+  expect(JSON.stringify(causeFor('203.0.113.3'))).not.toContain('publicPorts');
 });

@@ -217,8 +217,9 @@ describe('the containers of a host with a guard', () => {
       container: async (id: string) => all.find(({ Id }) => Id === id),
     };
     const output = sections(`labeled=installed\nnamed_ports=${named}\naddr=${address}\n`);
+    const host = { connection: { host: topology.hosts[0] }, facts: { addresses: [], listeners: [] } };
     const facts = await labeledPortFacts(
-      { topology, engine, output } as unknown as InspectedHost,
+      { ...host, topology, engine, output } as unknown as InspectedHost,
       output,
       false,
     );

@@ -8,14 +8,12 @@ import { isPublicAddress } from '../../../shared/probes/host-addresses.js';
 import { defined } from '../../../shared/values/defined.js';
 import { canonicalAddress, isIpAddress, isLoopback, sameAddress } from '../../../shared/values/index.js';
 import type { Sections } from '../../host/script-sections.js';
-import { sendInNamespaces } from '../../probes/from-namespace.js';
 import { readRoutes } from '../../probes/routes.js';
 import { readSshLogin } from '../../probes/ssh-port.js';
+import { connectToAll } from '../../probes/tcp-trials.js';
 import { scriptRunner } from '../../probes/unprompted.js';
 import type { InspectedHost } from '../contract.js';
 import { listIn } from './script-lists.js';
-
-const HAIRPIN_SECONDS = 2;
 
 /** Read-only lines that follow the guard's functions and `value_of`. */
 export const LOCAL_ADDRESS_SCRIPT = `local_addresses=$(value_of local_addresses)
@@ -48,7 +46,7 @@ export function addressesBehindNat({ connection, topology, node, facts }: Inspec
 async function hasHairpin({ connection, facts }: InspectedHost, address: string): Promise<boolean> {
   if (facts.agent === undefined) return false;
   const probe = { host: facts.host, address, port: GOSSIP_PORT };
-  const [outcome] = await sendInNamespaces(scriptRunner(connection), new Map(), [probe], HAIRPIN_SECONDS);
+  const [outcome] = await connectToAll(scriptRunner(connection), [probe]);
   return outcome?.result === 'open';
 }
 

@@ -42,6 +42,7 @@ import { prepareAgent, prepareTokenChecks } from '../agents/prepare.js';
 import type { NodeLocation } from '../agents/servers.js';
 import { MAIN_PARTS } from '../capabilities.js';
 import type { MarkedHost } from '../lineage/matching.js';
+import { readConnections } from './connections.js';
 import { containerOf, runningServers } from './containers.js';
 import { readCovering } from './covered-members.js';
 import { readForwarding } from './forwarding.js';
@@ -341,7 +342,7 @@ async function surveyHost(
 
 export async function surveyHosts(
   round: Round,
-): Promise<Pick<Survey, 'hosts' | 'rejectedTokens' | 'revivedTokens' | 'serverSets'>> {
+): Promise<Pick<Survey, 'hosts' | 'rejectedTokens' | 'revivedTokens' | 'serverSets' | 'connections'>> {
   const { observer, containers } = round;
   const { topology, routes } = observer.access;
   const files = oncePer((connection: HostConnection) =>
@@ -357,11 +358,12 @@ export async function surveyHosts(
     }),
   );
   const marked: MarkedHost[] = [];
-  const [hosts, rejectedTokens, revivedTokens] = await Promise.all([
+  const [hosts, rejectedTokens, revivedTokens, connections] = await Promise.all([
     Promise.all(topology.hosts.map((host) => surveyHost(round, host, visits.get(host.name), marked))),
     readRejectedTokens(round),
     readRevivedTokens(round),
+    readConnections(round),
   ]);
   const [serverSets] = await Promise.all([readServerSets(round, hosts), recordRevision(round, marked)]);
-  return { hosts, rejectedTokens, revivedTokens, serverSets };
+  return { hosts, rejectedTokens, revivedTokens, serverSets, ...(connections && { connections }) };
 }

@@ -3,7 +3,7 @@ import { groupBy } from '../../group-by.js';
 import { NO_LOGIN } from '../../live/evidence.js';
 import { firstBroken, originText, type PathHop } from '../../live/lookup-path.js';
 import type { Skipped } from '../../live/rules/rule.js';
-import type { LiveProblemCode } from '../../live/types.js';
+import type { LiveProblem, LiveProblemCode } from '../../live/types.js';
 import { oncePer } from '../../memo.js';
 import { type Gap, gapOf, visibleIn } from '../../reading.js';
 import { english, type Message, msg, offering, suggest } from '../../text/index.js';
@@ -185,6 +185,12 @@ const pathCauses: CauseRule = (c) => {
         ),
       ),
     ];
+    // Status has this problem only for a service that the document expects.
+    const isOfInstance = (one: LiveProblem): boolean =>
+      one.code === 'instance-blocked' &&
+      hop.kind === 'instance' &&
+      one.service === service &&
+      one.host === hop.host;
     const shown = hop.kind === 'instance' ? [] : path.hops.filter(({ kind }) => kind !== 'instance');
     return {
       code: isSure(first) ? (hop.code as PathCode) : 'dns-not-set-up',
@@ -199,7 +205,7 @@ const pathCauses: CauseRule = (c) => {
       ...((hop.likely || (MAY_BE_INTENDED.includes(hop.code) && trip.dns !== 'named')) && { likely: true }),
       subjects: group.flatMap(({ hop: { node, instance: id } }) => (node && id ? { node, id } : [])),
       tag: tagIn(trip.name, service),
-      mayBeIntended: mayBeClosed(c, path, hop),
+      mayBeIntended: !c.problems.some(isOfInstance) && mayBeClosed(c, path, hop),
       message: messageOf(path, hop),
       evidence: [
         ...shown
@@ -214,12 +220,13 @@ const pathCauses: CauseRule = (c) => {
               'dns-resolver-on',
             )
           : hop.next,
-      explains: ({ code, datacenter, host }) =>
-        (hop.code === 'dns-hidden' && code === 'dns-denied' && datacenter === trip.datacenter) ||
+      explains: (one) =>
+        isOfInstance(one) ||
+        (hop.code === 'dns-hidden' && one.code === 'dns-denied' && one.datacenter === trip.datacenter) ||
         (path.isCutOff &&
           hop.code === 'dns-blocked' &&
-          code === 'resolver-unreachable' &&
-          host === trip.host),
+          one.code === 'resolver-unreachable' &&
+          one.host === trip.host),
     };
   });
 };

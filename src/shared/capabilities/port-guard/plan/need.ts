@@ -48,7 +48,7 @@ function isInForce({ node, facts }: OnHost, settings: GuardSettings): boolean {
 }
 
 /** Returns the setting that keeps these addresses local. */
-function keepingLocal(...addresses: readonly (string | undefined)[]): Pick<GuardSettings, 'local'> {
+export function keepingLocal(...addresses: readonly (string | undefined)[]): Pick<GuardSettings, 'local'> {
   const local = addresses.filter((address) => address !== undefined);
   return local.length === 0 ? {} : { local };
 }

@@ -12,7 +12,7 @@ import { endpoint } from '../../../values/index.js';
 import type { OnHost } from '../../contract/plan.js';
 import { guardLayout } from '../desired/guard.js';
 import { installedGuard } from './installed.js';
-import { filesOf, hasGuard } from './need.js';
+import { filesOf, hasGuard, keepingLocal } from './need.js';
 import { installedOn } from './private-rules.js';
 import { effectOf } from './wording.js';
 
@@ -105,9 +105,11 @@ export function addGuard(
  */
 export function addGuardRemoval(lane: Lane, facts: Facts, needs: readonly string[] = []): void {
   const { node } = lane;
-  if (!hasGuard({ node, facts })) return;
+  // A move away from NAT may have added a guard only for the former address.
+  const isAdded = lane.builder.stepsOn(node.host).some(({ action }) => action.kind === 'api-guard');
+  if (!isAdded && !hasGuard({ node, facts })) return;
   const { name, script, unit, service } = guardLayout(node.clusterId, node.workdir);
-  const had = installedGuard(facts) ?? { api: true };
+  const had = installedGuard(facts) ?? { api: !isAdded, ...keepingLocal(facts.containerApi?.local?.former) };
   lane.add(
     { kind: 'api-guard', on: false, guard: name, script, ...(facts.systemd ? { unit } : {}) },
     {
