@@ -188,6 +188,7 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'name-degraded': ofVerdict,
   'service-unavailable': ofVerdict,
   'too-few-instances': ofVerdict,
+  'instance-blocked': (problem) => [place(problem), ...muting([problem])],
   'services-running': () => [{ kind: 'containers' }],
   'site-down': () => [{ kind: 'containers' }],
   'site-certificate-ends': { manual: msg`Raftyard does not renew the certificates of your sites.` },
@@ -218,6 +219,7 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'resolver-down': suggestedOrPlan,
   'containers-blocked': (problem) => [PLAN, place(problem)],
   'forwarding-blocked': (problem) => [place(problem)],
+  'network-overlap': (problem) => [place(problem)],
   'service-public': ({ privatePorts = [] }) => [
     privatePorts.length === 0 ? { kind: 'containers' } : { kind: 'keep-private', entries: privatePorts },
   ],

@@ -10,6 +10,7 @@ import { type FolderFacts, isArchiveName } from '../probes/snapshot-folder.js';
 import type { SnapshotSummary } from '../probes/snapshot-summary.js';
 import { msg } from '../text/index.js';
 import { dnsOutage } from './dns-outage.js';
+import { blockedInstance } from './expected/evidence.js';
 import { FAILURE_STATES, withState } from './failure.js';
 import {
   date,
@@ -217,7 +218,7 @@ const health = z.object({
   lacksTimer: flag.exactOptional(),
   /** TCP ports that should listen only on loopback but do not. */
   open: list(number, 1000),
-  /** One of the host's own interfaces has a public address. */
+  /** The host has a public address, on an interface or behind NAT. */
   isPublic: z.literal(true).exactOptional(),
   /** The host has the record of an adoption. */
   adopted: z.literal(true).exactOptional(),
@@ -347,6 +348,10 @@ const host = z.object({
   ).exactOptional(),
   /** What drops the traffic of the host's containers; absent if nothing does. */
   forwardFilter: reading(z.enum(FORWARD_FILTERS)).exactOptional(),
+  /** The Docker networks that cover other members; absent if none does. */
+  covering: reading(
+    list(z.object({ network: name, subnet: name, hosts: list(name, MAX_NODES) }), 1000),
+  ).exactOptional(),
   /** The node's instances that are open on a public address; only for a managed host that has one. */
   publicServices: reading(list(publicService, 10_000)).exactOptional(),
   /** Only for an unsecured agent on a host with a public address, unless the document asks for open ports. */
@@ -392,6 +397,11 @@ export const survey = z.object({
     100,
   ),
   comparisons: list(comparison, MAX_NODES).exactOptional(),
+  /** For each datacenter that has several living hosts, and an expected service. */
+  connections: list(
+    z.object({ datacenter: name, blocked: reading(list(blockedInstance, 100_000)) }),
+    100,
+  ).exactOptional(),
   /** Raftyard's own tokens that Consul rejects, by Raftyard's names for them; those of agents with their nodes. */
   rejectedTokens: reading(
     list(

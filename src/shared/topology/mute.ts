@@ -80,7 +80,7 @@ export const muteEntry = z
       .exactOptional()
       .meta({
         description:
-          'The [code](codes.md) of a risk. A fault with the same code is still reported, unless the entry has `instance`.',
+          'The [code](codes.md) of a risk. A fault with the same code is still reported, unless the entry has `instance`, or [only some hosts are blocked](names.md#what-must-be-up).',
         examples: [...MUTABLE_CODES],
       }),
     state: z

@@ -397,3 +397,33 @@ it('does not wait for the containers of hosts whose agents run outside Docker, w
   };
   expect(statusOf(liveStateOf(evidence))).toMatchObject({ healthy: false, expected: [{ state: 'down' }] });
 });
+
+describe('an instance to which other hosts cannot connect', () => {
+  const blocked =
+    (isReached: boolean): Change =>
+    (seen) => {
+      const instance = { service: 'web', id: 'web', node: 'node1', host: 'host-node1', port: 80 };
+      const found = complete([{ ...instance, from: ['host-node2'], isReached }]);
+      return withSurvey(seen, { connections: [{ datacenter: 'dc1', blocked: found }] });
+    };
+  const accepted: Change = (seen) => ({ ...seen, mutes: [{ code: 'instance-blocked', service: 'web' }] });
+  const ONE = web(['node1']);
+
+  it.each<[string, string, boolean, ...Change[]]>([
+    ['if none can', 'down', true, ONE, blocked(false)],
+    ['if none can, beside one that works', 'up', true, web(BOTH), blocked(false)],
+    ['if none can, whatever is muted', 'down', true, ONE, blocked(false), accepted],
+    ['if some can', 'up', true, ONE, blocked(true)],
+    ['if some can, and that is muted', 'up', false, ONE, blocked(true), accepted],
+    ['during its release', 'up', false, web(BOTH, turn('node1')), blocked(false)],
+    ['during a change of its host', 'up', false, ONE, blocked(false), restart('node1')],
+    ['during a change of the caller', 'up', false, ONE, blocked(false), restart('node2')],
+    ['during a change elsewhere', 'down', true, ONE, blocked(false), restart('node3')],
+  ])('%s, leaves its service %s', (_, state, isProblem, ...changes) => {
+    const { expected, problems } = statusOf(liveStateOf(expecting({}, ...changes)));
+    expect(expected?.map((one) => one.state)).toEqual([state]);
+    expect(
+      problems.flatMap(({ code, message }) => (code === 'instance-blocked' ? english(message) : [])),
+    ).toEqual(isProblem ? ['host-node2 cannot connect to web on host-node1, at port 80'] : []);
+  });
+});

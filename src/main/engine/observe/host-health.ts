@@ -8,6 +8,7 @@ import { type HostHealth, workSummary } from '../../../shared/live/survey.js';
 import type { HostState, ListenerFacts } from '../../../shared/plan/facts.js';
 import { hasMovedServers, lastRestore, recordedDatacenter } from '../../../shared/plan/lost-data/record.js';
 import type { WorkSummary } from '../../../shared/plan/open-work/rules.js';
+import { hasPublicAddress } from '../../../shared/probes/host-addresses.js';
 import { type FolderFacts, isFolderOf, timeOfArchive } from '../../../shared/probes/snapshot-folder.js';
 import { complete, type Reading, visibleIn } from '../../../shared/reading.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
@@ -21,7 +22,6 @@ import type { HostConnection } from '../../host/types.js';
 import { CLOCK_SCRIPT, clockOffset } from '../../probes/clock.js';
 import { DISKS_SCRIPT, disksOf, dockerDiskScript, dockerFreeBytes } from '../../probes/disks.js';
 import { ADDRESSES_SCRIPT, LISTENERS_SCRIPT, parseAddresses, parseListeners } from '../../probes/network.js';
-import { hasPublicAddress } from '../../probes/reach.js';
 import { newestArchive, parseSnapshotFolder, snapshotFolderScript } from '../../probes/snapshot-folder.js';
 import { parseUsage, usageScript } from '../../probes/usage.js';
 import { directoryOf } from '../state/adoption-record.js';
@@ -154,7 +154,9 @@ export async function readHostHealth(
     address !== '*' &&
     !isUnspecified(address) &&
     !sameAddress(address, own.advertise);
-  const outward = parseListeners(all).filter(
+  const listeners = parseListeners(all);
+  const isPublic = hasPublicAddress(own, { addresses: parseAddresses(all), listeners }, topology.hosts);
+  const outward = listeners.filter(
     (listener) => listener.protocol === 'tcp' && !isLoopback(listener.address) && !isForContainers(listener),
   );
   const open = [...(hidden ? [API_PORT] : []), DOCKER_PORT].filter((wanted) =>
@@ -163,7 +165,7 @@ export async function readHostHealth(
   const record = { state, runs, lineage: identity.lineage };
   return {
     open,
-    ...(hasPublicAddress(parseAddresses(all)) && { isPublic: true }),
+    ...(isPublic && { isPublic }),
     ...(all.has('adopted') && { adopted: true }),
     ...(state?.clusterId === id && state.adopting && { adopting: true }),
     ...(all.has('work') && { work: parseWork(all).map(summaryOf) }),

@@ -1,6 +1,6 @@
 /** The evidence that is read only for the document's `expect`. */
 import { z } from 'zod';
-import { date, flag, line, name, number, sentence } from '../fields.js';
+import { date, flag, line, list, name, number, sentence } from '../fields.js';
 
 export const expectedService = z.object({
   service: name,
@@ -17,6 +17,20 @@ export const expectedContainer = z.object({
   state: z.enum(['running', 'unhealthy', 'stopped']),
 });
 export type ExpectedContainer = z.output<typeof expectedContainer>;
+
+/** An instance to which other hosts cannot connect. */
+export const blockedInstance = z.object({
+  service: name,
+  node: name,
+  host: name,
+  id: name,
+  port: number,
+  /** The hosts that have failed. */
+  from: list(name, 10_000),
+  /** Another host has connected. */
+  isReached: flag,
+});
+export type BlockedInstance = z.output<typeof blockedInstance>;
 
 /** What came of requesting an address from this computer. */
 export const siteVisit = z.object({

@@ -12,6 +12,7 @@ import { type Candidate, isInDns } from '../names/verdict.js';
 import { redeploysIn } from '../redeploys.js';
 import { nodesBeingChanged } from '../rules/being-changed.js';
 import type { CrashedWorker } from '../types.js';
+import { blockedIn, blockedText } from './blocked.js';
 import type { ExpectedContainer } from './evidence.js';
 
 interface JudgedContainer extends Pick<ExpectedContainer, 'isLabeled'> {
@@ -24,6 +25,8 @@ interface JudgedContainer extends Pick<ExpectedContainer, 'isLabeled'> {
 export interface Lacking {
   readonly node: string;
   readonly container?: JudgedContainer;
+  /** Present if it passes its checks, but no other host connects to it. */
+  readonly blocked?: Message;
   readonly isInMaintenance: boolean;
   readonly isBeingChanged: boolean;
 }
@@ -143,10 +146,16 @@ export function tallyOf(
         const labeled = containers.filter(({ isLabeled }) => isLabeled);
         return labeled.length === 0 ? lackingOn(node) : labeled.map((one) => lackingOn(node, one));
       });
+    const serving = own.filter(isInDns);
+    const unreached = blockedIn(evidence, seen)
+      .filter(
+        ({ node, id, isReached }) => !isReached && serving.some((one) => one.node === node && one.id === id),
+      )
+      .map((instance) => ({ ...lackingOn(instance.node), blocked: blockedText(instance) }));
     return {
       ...common,
-      healthy: own.filter(isInDns).length,
-      lacking: [...failing, ...unregistered],
+      healthy: serving.length - unreached.length,
+      lacking: [...failing, ...unregistered, ...unreached],
       unread: [],
     };
   }

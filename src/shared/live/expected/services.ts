@@ -68,6 +68,7 @@ export function withShortfall(
   ];
   const lacking = tallies.flatMap((tally) => (tally.datacenter === datacenter ? tally.lacking : []));
   const idle = lacking.find(({ container }) => container && !works(container.condition))?.container;
+  const cause = idle?.fault ?? lacking.find(({ blocked }) => blocked !== undefined)?.blocked;
   return {
     datacenter,
     service: verdict?.service ?? entry.service,
@@ -83,7 +84,7 @@ export function withShortfall(
       wanted: entry.instances ?? 1,
       healthy,
       nodes: [...new Set(lacking.map(({ node }) => node))],
-      ...(idle && { cause: idle.fault }),
+      ...(cause && { cause }),
     },
   };
 }

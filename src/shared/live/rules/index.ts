@@ -13,6 +13,7 @@ import { ADOPTED_RULES } from './adopted.js';
 import { AGREEMENT_RULE } from './agreement.js';
 import { BACKUP_RULES } from './backups.js';
 import { withRestartsExcused } from './being-changed.js';
+import { CONNECTIONS_RULE } from './connections.js';
 import { CONTAINER_DNS_RULES } from './container-dns.js';
 import { EXPECTED_RULE, mayPersist } from './expected.js';
 import { FAILED_CONTAINER_RULES } from './failed-containers.js';
@@ -24,7 +25,7 @@ import { MEMBER_RULES } from './members.js';
 import { pruneProblems, withNodeMutes } from './mutes.js';
 import { NAMES_RULE, SURVIVORS_RULE } from './names.js';
 import { OPEN_WORK_RULE } from './open-work.js';
-import { FORWARDING_RULE, OWN_HOST_RULE } from './own-host.js';
+import { FORWARDING_RULE, OVERLAP_RULE, OWN_HOST_RULE } from './own-host.js';
 import { PUBLIC_SERVICES_RULE } from './public-services.js';
 import { RAFT_RULES } from './raft.js';
 import { nodesByHost, type Skipped } from './rule.js';
@@ -44,12 +45,14 @@ const RULES = [
   SERVICE_RULES,
   FAILED_CONTAINER_RULES,
   NAMES_RULE,
+  CONNECTIONS_RULE,
   SURVIVORS_RULE,
   CONTAINER_DNS_RULES,
   FEDERATION_RULES,
   HOST_RULES,
   OWN_HOST_RULE,
   FORWARDING_RULE,
+  OVERLAP_RULE,
   PUBLIC_SERVICES_RULE,
   ADOPTED_RULES,
   BACKUP_RULES,
