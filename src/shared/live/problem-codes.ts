@@ -122,6 +122,7 @@ const DECLARED = {
   'certificate-not-loaded': { severity: 'warning' },
   'snapshot-old': { severity: 'warning' },
   'no-backups': { severity: 'note' },
+  'service-shared': { severity: 'warning' },
   'service-public': { severity: 'note' },
   'port-closed': { severity: 'note' },
   'dns-musl': { severity: 'note' },

@@ -223,6 +223,10 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'service-public': ({ privatePorts = [] }) => [
     privatePorts.length === 0 ? { kind: 'containers' } : { kind: 'keep-private', entries: privatePorts },
   ],
+  'service-shared': ({ service = '' }) => [
+    { kind: 'containers' },
+    { kind: 'mute', entries: [{ code: 'service-shared', service }] },
+  ],
   'port-closed': () => [{ kind: 'containers' }],
   'port-not-closed': () => [PLAN, { kind: 'containers' }],
   'resolver-upstream': (problem) => [PLAN, place(problem)],

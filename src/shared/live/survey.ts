@@ -71,6 +71,7 @@ const problem = schemaOf<LiveProblem>()(
     privatePorts: names.exactOptional(),
     tags: names.exactOptional(),
     nodes: names.exactOptional(),
+    lostHosts: names.exactOptional(),
     expected: z.literal(true).exactOptional(),
     address: name.exactOptional(),
     reaped: z.literal(true).exactOptional(),
@@ -368,9 +369,15 @@ const host = z.object({
     z.object({ isEmpty: flag, nodeId: name.optional(), folder: snapshotFolder.optional() }),
   ).exactOptional(),
   failedContainers: reading(list(storedContainer, 1000)).optional(),
-  /** The instances of the containers that run, and when those started. */
+  /** The instances of the containers that run, when those started, and their Compose projects. */
   startedInstances: list(
-    z.object({ id: name, service: name, at: time, image: name.exactOptional() }),
+    z.object({
+      id: name,
+      service: name,
+      at: time,
+      image: name.exactOptional(),
+      project: name.exactOptional(),
+    }),
     100_000,
   ).optional(),
   /** The IDs of the containers that may be failed workers, but were too many to inspect. */

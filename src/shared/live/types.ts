@@ -231,6 +231,8 @@ export interface LiveProblem {
   readonly mutes?: readonly Mute[];
   /** For `mute-outdated` and `mute-unused`: the entries to remove from the document's `mute`. */
   readonly prune?: readonly Mute[];
+  /** The hosts that are down and probably cause it. The problem of such a host has its own name here. */
+  readonly lostHosts?: readonly string[];
   /** It is about an entry of the document's `expect`. */
   readonly expected?: true;
   /** For an expected address: that address, without its query. */

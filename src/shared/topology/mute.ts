@@ -111,5 +111,5 @@ export const muteSetting = custom({
   schema: z.array(muteEntry).max(MAX_MUTES),
   read: (written): readonly Mute[] | undefined => written,
   description:
-    'Risks, and states of names, instances and nodes, that you have accepted. A muted state holds in every command. `doctor` counts muted risks, but does not describe them. `status` leaves out a muted `service-public`, and `watch` a muted `worker-failed`.',
+    'Risks, and states of names, instances and nodes, that you have accepted. A muted state holds in every command. `doctor` counts muted risks, but does not describe them. `status` leaves out a muted `service-public` or `service-shared`, and `watch` a muted `worker-failed`.',
 });

@@ -12,6 +12,8 @@ import type { FailedContainer, HostSurvey } from '../../../src/shared/live/surve
 import { complete, mapReading } from '../../../src/shared/reading.js';
 import { unmetIn } from '../../../src/shared/settled/unmet.js';
 import { english, msg } from '../../../src/shared/text/index.js';
+import { muteEntry } from '../../../src/shared/topology/mute.js';
+import type { Mute } from '../../../src/shared/values/mutes.js';
 import { storedBy } from '../earlier-releases/stored-by.js';
 import { failed, healthy, hostSurvey, liveStateOf, withReadings, withSurvey } from './fixture.js';
 
@@ -160,4 +162,16 @@ it('records a crash once, unless it is older than the watch', () => {
     'service-crashed',
   ]);
   expect(eventsOf(CRASH, CRASH)).toEqual([]);
+});
+
+it.each<[string[], Mute[], string[]]>([
+  [['shop', 'staging'], [], ['service-shared']],
+  [['shop', 'shop'], [], []],
+  [['shop', 'staging'], [muteEntry.parse({ code: 'service-shared', service: 'db' })], []],
+])('judges a service of the Compose projects %j, with the mutes %j', (projects, mutes, codes) => {
+  const hosts = projects.map((project, index) =>
+    hostSurvey(`node${index + 1}`, { startedInstances: [{ id: 'db', service: 'db', at: 1, project }] }),
+  );
+  const status = statusOf(liveStateOf({ ...withSurvey(healthy(), { hosts }), mutes }));
+  expect([status.healthy, status.warnings.map(({ code }) => code)]).toEqual([true, codes]);
 });

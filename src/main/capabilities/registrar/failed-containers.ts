@@ -221,9 +221,11 @@ export async function failedContainers(
   });
   const crashed = new Set(failed.flatMap(({ kind, name }) => (kind === 'crash' ? name : [])));
   const started = mappings.flatMap(({ name, services }, index) => {
-    const at = Date.parse(all[index]?.State.StartedAt ?? '');
+    const run = all[index];
+    const at = Date.parse(run?.State.StartedAt ?? '');
+    const origin = { ...imageOf(run), ...defined({ project: run && composeNames(run).project }) };
     return at > 0 && !crashed.has(name)
-      ? services.map(({ ID, Name }) => ({ id: ID, service: Name, at, ...imageOf(all[index]) }))
+      ? services.map(({ ID, Name }) => ({ id: ID, service: Name, at, ...origin }))
       : [];
   });
   const crashedWorkers = mappings.flatMap((mapping, index): CrashedWorker | [] => {

@@ -24,6 +24,10 @@ export const CLUSTER_RISKS = {
     msg`Several instances register under one ID`,
     msg`Give each instance its own ID, for example with its address and port.`,
   ),
+  'service-shared': entry(
+    msg`Several Compose projects provide one service`,
+    msg`Give each project its own SERVICE_NAME.`,
+  ),
   /** Target: the session's ID. */
   'lock-without-ttl': entry(
     msg`A lock outlives the program that holds it`,

@@ -1,8 +1,10 @@
 /** Reports the verdicts on names. */
+import { groupBy } from '../../group-by.js';
 import { firstOf, msg } from '../../text/index.js';
-import { mutesExcept } from '../../values/mutes.js';
+import { isMuted } from '../../values/muted.js';
+import { mutesExcept, muteText } from '../../values/mutes.js';
 import { type DatacenterEvidence, isPending, PENDING } from '../evidence.js';
-import { verdictsOf, warningFactsOf } from '../names/index.js';
+import { containersIn, verdictsOf, warningFactsOf } from '../names/index.js';
 import { resolvedFrom, survivorsIn } from '../names/resolved.js';
 import { goneText, isReaped, muteHint, mutesFor, verdictText } from '../names/text.js';
 import type { NameVerdict } from '../names/types.js';
@@ -97,5 +99,27 @@ export const SURVIVORS_RULE = rule({
       ...(lost.length > 0 ? [msg`callers get no address for ${firstOf(lost)}`] : []),
     ].reduce((all, one) => msg`${all}; ${one}`, msg`containers still run on ${firstOf(hosts, 3)}`);
     return [problem('services-running', place, message)];
+  },
+});
+
+/** Callers get the instances of all these projects, so production may write to the database of staging. */
+export const SHARED_NAMES_RULE = rule({
+  subject: msg`labeled containers`,
+  codes: ['service-shared'],
+  over: eachDatacenter,
+  needs: () => ({}),
+  check: (_, { seen, place }, { evidence }) => {
+    const instances = containersIn(evidence, seen).flatMap(({ startedInstances = [] }) => startedInstances);
+    return [...groupBy(instances, ({ service }) => service.toLowerCase())].map(([service, own]) => {
+      const projects = [...new Set(own.flatMap(({ project }) => project ?? []))].sort();
+      const entry = { code: 'service-shared', service };
+      if (projects.length < 2 || isMuted(evidence.mutes, { ...place, ...entry })) return false;
+      return problem(
+        'service-shared',
+        { ...place, service },
+        msg`the Compose projects ${firstOf(projects)} share the service ${service}, so its callers reach all of them`,
+        msg`Give each project its own SERVICE_NAME. If they are one application, add ${muteText(entry)} to mute.`,
+      );
+    });
   },
 });
