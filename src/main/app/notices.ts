@@ -3,7 +3,10 @@ import { cleaned } from '../../shared/clean.js';
 import { type Alert, keyOf } from '../../shared/live/alerts.js';
 import { afterExpected, healthyTitle, qualifiedHealth } from '../../shared/live/application-health.js';
 import type { KnownCluster } from '../../shared/live/cluster-summary.js';
-import { foldedByName } from '../../shared/live/names/fold.js';
+import { unreachableText } from '../../shared/live/hosts.js';
+import { foldedByCause } from '../../shared/live/names/fold.js';
+import { hasTrait } from '../../shared/live/problem-codes.js';
+import { isLostHost, isMissed } from '../../shared/live/problems.js';
 import type { LiveProblem } from '../../shared/live/types.js';
 import { format, type Language, msg, type Text, withoutCommands } from '../../shared/text/index.js';
 
@@ -42,8 +45,23 @@ function stateText({ healthy, unknown }: Alert, summary: KnownCluster['summary']
   return qualified ?? msg`${healthyTitle(expected)}, with warnings`;
 }
 
-const urgencyOf = ({ code, severity }: LiveProblem): number =>
-  code === 'name-down' || code === 'site-down' ? 2 : Number(severity === 'error');
+const urgencyOf = (one: LiveProblem): number =>
+  isLostHost(one) ? 3 : hasTrait(one, 'outage') ? 2 : Number(one.severity === 'error');
+
+/** Returns the most urgent problems first. A lost host is followed by what is missed since. */
+const toTell = ({ began, notes = [] }: Alert): LiveProblem[] =>
+  foldedByCause([...began, ...notes])
+    .filter(({ severity }) => severity !== 'note')
+    .toSorted((a, b) => urgencyOf(b) - urgencyOf(a))
+    .flatMap((one) => [one, ...(isLostHost(one) ? (one.details ?? []).filter(isMissed) : [])]);
+
+/** A title would otherwise lead with the symptoms. */
+function lostHostsTitle({ began }: Alert): Text | undefined {
+  const hosts = began.flatMap((one) =>
+    isLostHost(one) && one.code === 'host-unreachable' ? (one.host ?? []) : [],
+  );
+  return hosts.length === 0 ? undefined : unreachableText(hosts);
+}
 
 export class Notices {
   readonly #waiting = new Map<
@@ -91,11 +109,8 @@ export class Notices {
       if (this.muted || this.#resting.has(path)) continue;
       this.#waiting.delete(path);
       const lines = [
-        ...foldedByName([...alert.began, ...(alert.notes ?? [])])
-          .filter(({ severity }) => severity !== 'note')
-          .toSorted((a, b) => urgencyOf(b) - urgencyOf(a))
-          .map(({ message }) => say(message)),
-        ...foldedByName(alert.ended).map(({ message }) => `${say(msg`resolved:`)} ${say(message)}`),
+        ...toTell(alert).map(({ message }) => say(message)),
+        ...foldedByCause(alert.ended).map(({ message }) => `${say(msg`resolved:`)} ${say(message)}`),
       ];
       if (lines.length === 0) continue;
       this.#resting.add(path);
@@ -105,7 +120,7 @@ export class Notices {
       }, GAP_MS);
       this.show({
         path,
-        title: `${say(name)}: ${say(state)}`,
+        title: `${say(name)}: ${say(lostHostsTitle(alert) ?? state)}`,
         // Notification servers interpret markup, including links and images, and parts of this text come from hosts.
         body: [...lines.slice(0, MAX_LINES), ...(lines.length > MAX_LINES ? ['…'] : [])]
           .join('\n')

@@ -2,7 +2,7 @@
 
 import { expectedStates } from '../live/expected/states.js';
 import { knownVerdicts } from '../live/names/index.js';
-import { isVerdict } from '../live/problems.js';
+import { isVerdict, missedFirst } from '../live/problems.js';
 import { mayHideFault } from '../live/rules/gaps.js';
 import { DATA_FIRST, isAboutData, unsafeActions } from '../live/server-sets.js';
 import { buildLiveState } from '../live/state.js';
@@ -137,7 +137,7 @@ export function evaluate(evidence: InspectedEvidence, mutes: readonly Mute[] = [
         severity: severityOf(found),
         next: waits ? DATA_FIRST : (guarded ?? advice),
         ...(offered.length > 0 && { mutes: offered }),
-        symptoms: symptoms
+        symptoms: (symptoms.some(({ lostHosts }) => lostHosts) ? symptoms.toSorted(missedFirst) : symptoms)
           .filter(({ message }) => english(message) !== english(cause.message))
           .map(withSafeHint),
       };

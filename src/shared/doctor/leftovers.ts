@@ -42,9 +42,9 @@ export function leftovers(c: Case): Cause[] {
     const where = host ?? c.agents.find((agent) => agent.node === node)?.host ?? c.agents[0]?.host ?? '';
     const explains = (other: LiveProblem): boolean => isAlike(one, other);
     const place = { datacenter, ...(node && { node }), ...(host && { host }), ...(service && { service }) };
-    return code
-      ? [{ ...place, code, message, evidence: [observed(where, c.at, message)], next: hint, explains }]
-      : [];
+    // This computer has requested an address, so no host is a witness.
+    const evidence = one.address === undefined ? [observed(where, c.at, message)] : [];
+    return code ? [{ ...place, code, message, evidence, next: hint, explains }] : [];
   });
   const symptoms = open.filter(
     (one) => one.severity === 'error' && !own.some(({ explains }) => explains?.(one)),

@@ -9,7 +9,7 @@ import { isStopped } from '../live/deployed.js';
 import { type FoldedProblem, foldedByName } from '../live/names/fold.js';
 import { serviceKey } from '../live/names/key.js';
 import { type Edits, isPendingChange } from '../live/pending.js';
-import { isAboutList, isVerdict, sparesConsul } from '../live/problems.js';
+import { isAboutList, isVerdict, missedFirst, sparesConsul } from '../live/problems.js';
 import { dockerStarts, muting, ownRemedies, REMEDIES, type Remedy, remedyTest } from '../live/remedies.js';
 import { LEADERLESS } from '../live/status.js';
 import type { LiveProblem, LiveProblemCode, LiveState, ProblemSeverity } from '../live/types.js';
@@ -153,11 +153,9 @@ const ENDS_NAMES: ReadonlySet<Down['code']> = new Set([
 ]);
 
 /** Returns whether all instances that cause a verdict are on the agents of this cause. */
-function followsFrom(
-  { datacenter, nodes = [] }: LiveProblem,
-  { cause }: Explained,
-  down: ReadonlyMap<string, Down>,
-): boolean {
+function followsFrom(verdict: LiveProblem, { cause }: Explained, down: ReadonlyMap<string, Down>): boolean {
+  const { datacenter, nodes = [], lostHosts } = verdict;
+  if (lostHosts !== undefined) return cause.explains?.(verdict) === true;
   const isOwn = (node: string): boolean =>
     (cause.node === node || cause.nodes?.includes(node) === true) &&
     ENDS_NAMES.has(down.get(`${datacenter}/${node}`)?.code ?? 'unexplained');
@@ -172,9 +170,10 @@ function withVerdicts(
   judged: LiveState['verdicts'] = [],
 ): ProblemRow {
   const kept = new Set(judged.filter(({ hasLastAnswer }) => hasLastAnswer).map(serviceKey));
-  const down = verdicts.filter(({ code }) => code === 'name-down');
+  const problems = [...row.problems, ...verdicts];
+  const down = problems.filter(({ code }) => code === 'name-down' || code === 'site-down');
   const named = (all: readonly LiveProblem[]) =>
-    firstOf([...new Set(all.map(({ service = '' }) => service))]);
+    firstOf([...new Set(all.map(({ address = '', service = address }) => service))]);
   const last = down.filter((one) => kept.has(serviceKey(one)));
   const silent = down.filter((one) => !kept.has(serviceKey(one)));
   // SSH's error and the state of the quorum remain in the details, so that the names stand out.
@@ -182,7 +181,7 @@ function withVerdicts(
   const summary = silent.length > 0 ? msg`${cause}; not answering: ${named(silent)}` : cause;
   return {
     ...row,
-    problems: [...row.problems, ...verdicts],
+    problems: [...problems.slice(0, 1), ...problems.slice(1).toSorted(missedFirst)],
     ...(silent.length > 0 && { summary }),
     ...(last.length > 0 && { summary: msg`${summary}; callers get the last addresses of ${named(last)}` }),
   };
@@ -220,7 +219,9 @@ export function problemRows(liveState: LiveState, edits: Edits): ProblemRows {
   const hasOutage = failures.some(({ code }) => LEADERLESS.has(code));
   // A service with failing checks or crashed containers has a cause of its own.
   const failing = new Set(folded.filter(({ details = [] }) => details.length > 0).map(serviceKey));
-  const verdicts = current.filter((one) => isVerdict(one) && !failing.has(serviceKey(one)));
+  const verdicts = current.filter((one) =>
+    one.lostHosts ? !failures.includes(one) : isVerdict(one) && !failing.has(serviceKey(one)),
+  );
   const ofCauses = explained.flatMap((one) =>
     one.cause.shownBy
       ? withVerdicts(

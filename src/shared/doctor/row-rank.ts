@@ -1,7 +1,7 @@
 /** The color of a row of problems, and its place in the list. The table of services and the top bar use the same colors. Pure. */
 import { works } from '../live/failure.js';
 import { hasTrait } from '../live/problem-codes.js';
-import { isOfApplication } from '../live/problems.js';
+import { isLostHost, isOfApplication } from '../live/problems.js';
 import { isAboutData } from '../live/server-sets.js';
 import type { LiveProblem } from '../live/types.js';
 
@@ -37,6 +37,8 @@ function rankOf(row: Row): number {
   const [tone, isError] = [toneOfRow(row), row.severity === 'error'];
   const hasOutage = row.problems.some(isOutage);
   const costliestFirst = [
+    isError && row.problems.some(isAboutData),
+    row.problems.some(isLostHost),
     hasOutage && isError,
     hasOutage,
     isError,

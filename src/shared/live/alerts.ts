@@ -8,12 +8,14 @@ import { stillRuns, withState } from './failure.js';
 import { FailureHistory } from './failure-history.js';
 import { serviceKey } from './names/key.js';
 import { hasTrait } from './problem-codes.js';
-import { isOfApplication, isVerdict } from './problems.js';
+import { followsFromHost, isLostHost, isMissed, isOfApplication, isVerdict } from './problems.js';
 import { isHealthUnknown } from './status.js';
 import type { LiveProblem, LiveState } from './types.js';
 
 /** How long a problem must persist, or stay resolved, before an alert: longer than a leader election. */
 const SETTLED_MS = 5000;
+/** How long a symptom waits for a host whose own problem keeps changing. */
+const AWAITS_HOST_MS = 60_000;
 
 /** Changes since the last alert. */
 export interface Alert {
@@ -112,13 +114,13 @@ function unrepaired(
   const remainsAsNote = (old: LiveProblem): boolean =>
     (isOfApplication(old) || old.container !== undefined) &&
     problems.some((current) => keyOf(current) === keyOf(old) || isMutedSince(old, current));
-  const isMissed = ({ container }: LiveProblem): boolean =>
+  const isStillExpected = ({ container }: LiveProblem): boolean =>
     container?.group !== undefined &&
     problems.some((one) => one.expected && isVerdict(one) && matches(container.group, one.service ?? ''));
   return ended.filter(
     (old) =>
       remainsAsNote(old) ||
-      isMissed(old) ||
+      isStillExpected(old) ||
       (isOfService(old) ? silent.has(serviceKey(old)) || isAccepted(old) : isOfMutedNode(old)),
   );
 }
@@ -171,6 +173,7 @@ export class Alerts {
     const all = this.#withWarnings(liveState, now);
     const problems = all.filter(({ severity }) => severity !== 'note');
     const present = groupBy(problems, keyOf);
+    const lostHosts = problems.filter(isLostHost);
     const isNew = (key: string): boolean => {
       const [current, told] = [present.get(key)?.[0], this.#reported.get(key)?.[0]];
       const newsAt = this.#newsAt(current) ?? Number.NEGATIVE_INFINITY;
@@ -198,20 +201,31 @@ export class Alerts {
       this.#reported.delete(key);
       this.#toldAt.delete(key);
     }
+    const hostsOf = (one: LiveProblem): string[] =>
+      lostHosts.flatMap((lost) => (followsFromHost(one, lost.host) ? keyOf(lost) : []));
+    // Consul's signs of a lost host come and go for minutes. Once the host has been told, only what callers miss is news.
+    const isCovered = (one: LiveProblem): boolean =>
+      !isMissed(one) && hostsOf(one).some((key) => !isNew(key));
     const lasts = (one: LiveProblem): boolean =>
-      isOutOfSight(one) || continues(one, problems) || hasWorsened(one, problems);
+      isCovered(one) || isOutOfSight(one) || continues(one, problems) || hasWorsened(one, problems);
     for (const key of this.#seenDespite.keys()) if (!this.#reported.has(key)) this.#seenDespite.delete(key);
     for (const [key, [first]] of present) this.#seenDespite.set(key, gapsOver(first));
     const differing = [
-      ...[...present.keys()].filter(isNew),
+      ...[...present].flatMap(([key, [first]]) => (isNew(key) && !isCovered(first) ? key : [])),
       ...[...this.#reported].flatMap(([key, reported]) =>
         present.has(key) || reported.some(lasts) ? [] : [key],
       ),
     ];
     this.#differs = new Map(differing.map((key) => [key, this.#differs.get(key) ?? now]));
-    const due = [...this.#differs].flatMap(([key, since]) =>
-      now - since >= SETTLED_MS || present.get(key)?.some(isCrashOfWorker) ? [key] : [],
-    );
+    const hasLasted = (key: string, ms: number): boolean => now - (this.#differs.get(key) ?? now) >= ms;
+    const due = differing.filter((key) => {
+      const current = present.get(key) ?? [];
+      // A symptom is told together with its host, whichever was seen first.
+      const awaited = current.flatMap(hostsOf).filter(isNew);
+      return awaited.length > 0
+        ? awaited.some((host) => hasLasted(host, SETTLED_MS)) || hasLasted(key, AWAITS_HOST_MS)
+        : hasLasted(key, SETTLED_MS) || current.some(isCrashOfWorker);
+    });
     const healthy = !hasError(problems) && liveState.datacenters.every(({ leader }) => leader !== null);
     const isDue = due.length > 0 || (this.#owesHealth && healthy && !hasError(this.reported));
     // A note must not announce a change of health that has not settled.

@@ -10,7 +10,7 @@ import {
   qualifiedHealth,
 } from './application-health.js';
 import { isUnmet } from './expected/text.js';
-import { foldedByName } from './names/fold.js';
+import { foldedByCause } from './names/fold.js';
 import { sparesConsul } from './problems.js';
 import { isHealthUnknown, statusOf } from './status.js';
 import type { LiveState } from './types.js';
@@ -67,7 +67,7 @@ export function summariseCluster(liveState: LiveState, savedAt: string | undefin
     healthy: problems.every(sparesConsul),
     ...(isHealthUnknown(liveState) ? { unknown: true } : {}),
     applications: applicationHealthOf(liveState),
-    findings: foldedByName([...problems, ...warnings]).map(({ message }) => message),
+    findings: foldedByCause([...problems, ...warnings]).map(({ message }) => message),
     leaders: datacenters.flatMap(({ leader }) => leader ?? []),
     alive: alive.map(({ name }) => name),
     versions: [...new Set(alive.flatMap(({ version }) => version || []))].sort(),

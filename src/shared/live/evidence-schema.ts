@@ -5,7 +5,7 @@ import { ANSWER_SOURCES } from '../probes/last-answer.js';
 import type { Mute } from '../values/mutes.js';
 import { ALL_PERMISSIONS } from './access.js';
 import { expectedContainer, expectedService, siteVisit } from './expected/evidence.js';
-import { flag, list, name, names, reading, schemaOf, time } from './fields.js';
+import { flag, list, name, names, number, reading, schemaOf, time } from './fields.js';
 import type { AbsentInstance } from './names/types.js';
 import {
   checks,
@@ -103,6 +103,8 @@ const container = z.object({
   hasPeerList: flag.exactOptional(),
   /** The host's other containers that have an expected name. */
   expected: list(expectedContainer, 100_000).exactOptional(),
+  /** The stopped containers with a port of an expected address, which no other container has taken over. */
+  stopped: list(z.object({ name, port: number }), 10_000).exactOptional(),
 });
 
 const host = z.object({

@@ -1,7 +1,7 @@
 /** The state and the figures of each host, as the Overview lists them. Pure. */
 import { oncePer } from '../memo.js';
 import { visibleIn } from '../reading.js';
-import { msg } from '../text/index.js';
+import { type Message, msg, namesOr, plural } from '../text/index.js';
 import { defined } from '../values/defined.js';
 import type { HostHealth, Survey } from './survey.js';
 import type { HostFigures, LiveNode, LiveProblemCode, LiveState } from './types.js';
@@ -52,7 +52,7 @@ const inDockerIn = oncePer(
 );
 
 export function hostStateOf(
-  { problems, datacenters }: LiveState,
+  { problems, datacenters }: Pick<LiveState, 'problems' | 'datacenters'>,
   { host, node }: { readonly host: string; readonly node: string },
 ): HostState {
   const severityOf = (code: LiveProblemCode) => hostProblemsIn(problems).get(`${host} ${code}`);
@@ -67,6 +67,11 @@ export function hostStateOf(
     return severityOf('docker-unavailable') === 'error' ? 'no-docker' : 'silent-docker';
   if (inDockerIn(datacenters).has(node) || status === 'alive') return 'up';
   return has('node-muted') ? 'muted' : 'unknown';
+}
+
+export function unreachableText(hosts: readonly string[]): Message {
+  const names = namesOr(hosts, msg`${hosts.length} hosts`);
+  return plural(hosts.length, msg`${names} is unreachable`, msg`${names} are unreachable`);
 }
 
 /** The one word and color that the window has for each state of a host. */

@@ -20,6 +20,20 @@ export const isOfApplication = (one: Pick<LiveProblem, 'code'>): boolean => hasT
 export const sparesConsul = (one: Pick<LiveProblem, 'code' | 'expected'>): boolean =>
   isOfApplication(one) || one.expected === true || hasTrait(one, 'beside-consul');
 
+/** Returns whether a problem is that of a host which is down, and which other problems may follow from. */
+export const isLostHost = (one: LiveProblem): boolean =>
+  hasTrait(one, 'host-down') && one.lostHosts !== undefined;
+
+/** Returns whether a problem is a symptom of this host being down. */
+export const followsFromHost = (one: LiveProblem, host = ''): boolean =>
+  !isLostHost(one) && one.lostHosts?.includes(host) === true;
+
+/** Returns whether visitors or callers miss something because of a problem. */
+export const isMissed = (one: LiveProblem): boolean => hasTrait(one, 'outage') || one.expected === true;
+
+export const missedFirst = (a: LiveProblem, b: LiveProblem): number =>
+  Number(isMissed(b)) - Number(isMissed(a));
+
 export type Companion = 'resolver' | 'registrar';
 
 /** The problems that mean that a container beside an agent does not work. */

@@ -10,6 +10,7 @@ import {
   suggest,
   utcText,
 } from '../text/index.js';
+import { isLostHost } from './problems.js';
 import type { LiveProblem, ServerSet } from './types.js';
 
 /** Groups servers by their Raft cluster. Servers without peers have no data, and are left out. */
@@ -81,6 +82,7 @@ export function inOrderOfRepair(problems: readonly LiveProblem[]): LiveProblem[]
       one === newest && isFinishedBy(one, 'destroy'),
       one.code === 'data-lost',
       needsRecovery(one),
+      isLostHost(one),
       one.code === 'quorum-lost',
       one.code === 'work-unfinished',
       true,

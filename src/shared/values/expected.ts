@@ -38,3 +38,9 @@ export const isExpected = (
 /** Returns a valid address as it was written, without its query, which may contain a secret. */
 export const shownAddress = (address: string): string =>
   address.replace(/[?#].*/, '').replace(/^([^/]*\/\/[^/]+)\/$/, '$1');
+
+/** Returns the ports that serve an address. One of the usual two often redirects to the other. */
+export function portsOfSite(address: string): number[] {
+  const port = URL.parse(address)?.port;
+  return port ? [Number(port)] : [80, 443];
+}

@@ -298,7 +298,7 @@ describe('a name that is down', () => {
     const [row, ...others] = rowsWith(without(['node4']), 'node4');
     expect(others).toEqual([]);
     expect(row?.summary).toBe('node4 is stopped; not answering: db');
-    expect(row?.problems.at(-1)?.code).toBe('name-down');
+    expect(row?.problems.at(1)?.code).toBe('name-down');
     expect(row?.actions[0]).toBe('start');
   });
 

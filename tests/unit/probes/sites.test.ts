@@ -14,7 +14,7 @@ import { stateOfSite } from '../../../src/shared/live/expected/states.js';
 import { complete, type Reading } from '../../../src/shared/reading.js';
 import { english } from '../../../src/shared/text/index.js';
 import { type Issued, issue, newAuthority, type Order } from '../../incidents/certificates.js';
-import { failed, healthy } from '../live/fixture.js';
+import { failed, healthy, withHost } from '../live/fixture.js';
 
 const NEVER = new AbortController().signal;
 let ca: Issued;
@@ -320,6 +320,20 @@ it('is asked anew when this computer reaches a host again, so that its earlier s
   expect(await stateWith(failed('no route'))).toEqual(['unknown']);
   isOnline = true;
   expect(await stateWith(complete(true))).toEqual(['up']);
+});
+
+it('is asked at once when a host is lost, and then fails without a second wait', async () => {
+  let status = 200;
+  const address = await served((_, response) => response.writeHead(status).end());
+  const watch = new SiteWatch(NEVER);
+  onTestFinished(() => watch.follow([]));
+  const before = evidenceWith(complete(true));
+  watch.noteContact(before);
+  await watch.follow([address]);
+  status = 502;
+  watch.noteContact(withHost(before, 'node2', { container: failed('no route') }));
+  await watch.follow([address]);
+  expect(watch.visits).toMatchObject([{ outcome: 'failed' }]);
 });
 
 it.each(['127.0.0.1', 'localhost'])('requests nothing at %s before a login to a host', async (host) => {

@@ -4,7 +4,6 @@ import type { LogCause } from '../../../shared/consul/index.js';
 import { CLUSTER_LABEL, NODE_LABEL } from '../../../shared/desired/labels.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { ObservedContainer } from '../../../shared/live/evidence.js';
-import type { ExpectedContainer } from '../../../shared/live/expected/evidence.js';
 import type { ContainerState } from '../../../shared/live/index.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Node, Topology } from '../../../shared/topology/types.js';
@@ -16,6 +15,7 @@ import { eachContainer } from '../../probes/container/each-container.js';
 import { whyExited } from '../agents/last-log-lines.js';
 import { expectedAmong } from './expected-containers.js';
 import { isInDocker, type Observer } from './observer.js';
+import { stoppedOnSitePorts } from './stopped-on-ports.js';
 
 const TIMEOUT_MS = 10_000;
 
@@ -147,16 +147,17 @@ export const containerReaders = (observer: Observer, list = containersOn) =>
     observer.access.routes.flatMap(({ node, via }) => {
       if (node === null || !isInDocker(via)) return [];
       const { topology } = observer.access;
-      let expected: ExpectedContainer[] = [];
+      let listed: readonly Docker.ContainerInfo[] = [];
       const readAgent = containerReader(topology, node, async (connection) => {
-        const listed = await list(connection);
-        expected = topology.expect === undefined ? [] : expectedAmong(topology, listed);
+        listed = await list(connection);
         return listed;
       });
-      const read = async (connection: HostConnection): Promise<ObservedContainer> => ({
-        ...(await readAgent(connection)),
-        ...(expected.length > 0 && { expected }),
-      });
+      const read = async (connection: HostConnection): Promise<ObservedContainer> => {
+        const agent = await readAgent(connection);
+        const expected = topology.expect === undefined ? [] : expectedAmong(topology, listed);
+        const stopped = await stoppedOnSitePorts(topology.expect, connection, listed);
+        return { ...agent, ...(expected.length > 0 && { expected }), ...(stopped.length > 0 && { stopped }) };
+      };
       const record = async (signal: AbortSignal) => {
         const container = await observer.on(via.name, signal, read);
         observer.setHost(via.name, { container });

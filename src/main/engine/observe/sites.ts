@@ -1,5 +1,5 @@
 /** Requests the expected addresses: once for `status` and `doctor`, and again and again for a watcher. */
-import type { Evidence } from '../../../shared/live/evidence.js';
+import { type Evidence, failureOf } from '../../../shared/live/evidence.js';
 import type { SiteVisit } from '../../../shared/live/expected/evidence.js';
 import { isTrusted, reachesNoHost } from '../../../shared/live/expected/states.js';
 import { type Expectation, expectedAddresses, shownAddress } from '../../../shared/values/expected.js';
@@ -44,6 +44,7 @@ export class SiteWatch {
   readonly #followed = new Map<string, Followed>();
   #isCutOff = false;
   #isTrusted = false;
+  #unreadHosts: readonly string[] = [];
 
   /** @param signal ends all requests */
   constructor(
@@ -68,13 +69,19 @@ export class SiteWatch {
     await Promise.all([...this.#followed.values()].map(({ first }) => first));
   }
 
-  /** Asks each address anew after the first login, and when this computer reaches a host again: its earlier silence was no outage. */
+  /**
+   * Asks each address anew after the first login, and when this computer reaches a host again: its earlier silence was no outage. So does the
+   * loss of a host, whose sites are then reported with it.
+   */
   noteContact(evidence: Evidence): void {
     const [wasCutOff, wasTrusted] = [this.#isCutOff, this.#isTrusted];
     this.#isCutOff = reachesNoHost(evidence);
     this.#isTrusted ||= isTrusted(evidence);
     const isBackOnline = wasCutOff && !this.#isCutOff;
-    if (!isBackOnline && this.#isTrusted === wasTrusted) return;
+    const unread = evidence.hosts.flatMap(({ name, container }) => (failureOf(container) ? name : []));
+    const hasLostHost = unread.some((host) => !this.#unreadHosts.includes(host));
+    this.#unreadHosts = unread;
+    if (!isBackOnline && !hasLostHost && this.#isTrusted === wasTrusted) return;
     for (const address of this.#followed.keys()) this.#start(address);
     this.onVisit();
   }

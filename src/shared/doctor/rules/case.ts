@@ -11,6 +11,7 @@ import type {
 } from '../../live/inspection.js';
 import type { ObservedMember } from '../../live/observations.js';
 import { canFollowFrom } from '../../live/problem-codes.js';
+import { followsFromHost } from '../../live/problems.js';
 import { LEADERLESS } from '../../live/status.js';
 import type { LiveDatacenter, LiveProblem } from '../../live/types.js';
 import { type Gap, visibleIn } from '../../reading.js';
@@ -203,6 +204,7 @@ export function ofNodes(
     seen?.servers.some(({ node }) => given.has(node) || (node === '' && agents.length > 0));
   const ofAll = ofServers(c, datacenter);
   return (problem) =>
+    nodes.some((node) => followsFromHost(problem, c.hostOf.get(node))) ||
     (canFollowFrom(problem, 'agent') && names.has(problem.node ?? '')) ||
     (affectsAll === true && ofAll(problem));
 }

@@ -1,5 +1,6 @@
 /** Finds the agents that the problems of `status` show to be down, and describes them. */
 import { isStopped } from '../../live/deployed.js';
+import { unreachableText } from '../../live/hosts.js';
 import { verdictsOf } from '../../live/names/index.js';
 import { hasTrait } from '../../live/problem-codes.js';
 import type { LiveNode, LiveProblem } from '../../live/types.js';
@@ -79,13 +80,7 @@ export const areDispensable = (c: LiveCase, down: readonly [Down, ...Down[]]): b
 export function downText(down: readonly Down[]): Message {
   const count = down.length;
   const all = (code: FaultCode): boolean => down.every((one) => one.code === code);
-  if (all('host-unreachable')) {
-    const hosts = namesOr(
-      down.map(({ shownBy }) => shownBy.host ?? ''),
-      msg`${count} hosts`,
-    );
-    return plural(count, msg`${hosts} is unreachable`, msg`${hosts} are unreachable`);
-  }
+  if (all('host-unreachable')) return unreachableText(down.map(({ shownBy }) => shownBy.host ?? ''));
   const names = namesOr(
     down.map(({ node }) => node.name),
     msg`${count} agents`,

@@ -1,14 +1,21 @@
-/** Lets text report a service once. JSON keeps each problem. Pure. */
+/** Lets text report a service, or a lost host, once. JSON keeps each problem. Pure. */
 import { groupBy } from '../../group-by.js';
 import { actionsOf, firstOf, msg } from '../../text/index.js';
 import { mutesExcept } from '../../values/mutes.js';
-import { bySeverity, isOfApplication, isVerdict } from '../problems.js';
+import {
+  bySeverity,
+  followsFromHost,
+  isLostHost,
+  isOfApplication,
+  isVerdict,
+  missedFirst,
+} from '../problems.js';
 import type { LiveProblem } from '../types.js';
 import { serviceKey } from './key.js';
 import { muteHint, pruneText } from './text.js';
 
 export interface FoldedProblem extends LiveProblem {
-  /** For a verdict: the failing checks, crashed containers and withheld tags of its service. */
+  /** For a verdict: the failing checks, crashed containers and withheld tags of its service. For a lost host: its symptoms. */
   readonly details?: readonly LiveProblem[];
 }
 
@@ -61,4 +68,19 @@ export function foldedByName(problems: readonly LiveProblem[]): FoldedProblem[] 
     return { ...problem, details, severity: worst.severity };
   });
   return withPrunesJoined(withDegradedJoined(all));
+}
+
+/** Like {@link foldedByName}, and also moves the symptoms of a lost host under it, without their own advice. */
+export function foldedByCause(problems: readonly LiveProblem[]): FoldedProblem[] {
+  const all = foldedByName(problems);
+  const hosts = all.filter(isLostHost);
+  const causeOf = (one: LiveProblem) => hosts.find(({ host }) => followsFromHost(one, host));
+  const byCause = groupBy(all, causeOf);
+  return (byCause.get(undefined) ?? []).map((one) => {
+    const symptoms = byCause.get(one)?.toSorted(missedFirst);
+    if (symptoms === undefined) return one;
+    const mutes = symptoms.find((symptom) => !isVerdict(symptom) && symptom.mutes)?.mutes;
+    const details = symptoms.map(({ hint: _hint, remedies: _remedies, mutes: _mutes, ...bare }) => bare);
+    return { ...one, details, ...(mutes && { mutes }) };
+  });
 }

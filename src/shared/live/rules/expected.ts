@@ -1,7 +1,9 @@
 /** Reports the expected addresses, and the expected services that cannot be judged. The rule on names reports the others. */
+import { visibleIn } from '../../reading.js';
 import { firstOf, type Message, msg, type Text, utcText } from '../../text/index.js';
+import { portsOfSite } from '../../values/expected.js';
 import { matches } from '../../values/mutes.js';
-import type { Evidence } from '../evidence.js';
+import type { Evidence, PlannedNode } from '../evidence.js';
 import type { SiteVisit } from '../expected/evidence.js';
 import { fallsShort, type JudgedService } from '../expected/services.js';
 import { stateOfSite } from '../expected/states.js';
@@ -13,6 +15,25 @@ import { rule, wholeCluster } from './rule.js';
 /** An address belongs to no datacenter, so no fault of one is taken for its cause. */
 const NOWHERE = { datacenter: '' };
 
+/** Returns the nodes that an address names by their own. */
+export function nodesAt(address: string, { datacenters }: Evidence): PlannedNode[] {
+  const hostname = URL.parse(address)?.hostname.replace(/^\[|\]$/g, '');
+  return datacenters.flatMap(({ planned }) => planned ?? []).filter((node) => node.address === hostname);
+}
+
+/** Adds the stopped container that would have answered. If the address names no node, that may be on any host. */
+function withStoppedContainer(message: Message, address: string, evidence: Evidence): Message {
+  const named = nodesAt(address, evidence);
+  const [stopped] = evidence.hosts
+    .filter(({ name }) => named.length === 0 || named.some(({ host }) => host === name))
+    .flatMap(
+      ({ name: host, container }) => visibleIn(container)?.stopped?.map((one) => ({ ...one, host })) ?? [],
+    )
+    .filter(({ port }) => portsOfSite(address).includes(port));
+  if (stopped === undefined) return message;
+  return msg`${message}; container ${stopped.name} on ${stopped.host}, which has port ${String(stopped.port)}, is not running`;
+}
+
 function siteProblems(visit: SiteVisit, evidence: Evidence): (LiveProblem | false | undefined)[] {
   const { url: address, outcome, message: cause = '', expiring } = visit;
   const state = stateOfSite(visit, evidence);
@@ -23,7 +44,8 @@ function siteProblems(visit: SiteVisit, evidence: Evidence): (LiveProblem | fals
   });
   const reason = outcome === 'silent' ? msg`${cause}, and this computer reaches no host either` : cause;
   return [
-    state === 'down' && found('site-down', msg`${address} is down: ${cause}`),
+    state === 'down' &&
+      found('site-down', withStoppedContainer(msg`${address} is down: ${cause}`, address, evidence)),
     state === 'unknown' &&
       found(
         'expected-unknown',

@@ -21,9 +21,10 @@ import { FEDERATION_RULES } from './federation.js';
 import { gapProblems } from './gaps.js';
 import { HOST_RULES } from './hosts.js';
 import { LOST_DATA_RULE } from './lost-data.js';
+import { withLostHosts } from './lost-hosts.js';
 import { MEMBER_RULES } from './members.js';
 import { pruneProblems, withNodeMutes } from './mutes.js';
-import { NAMES_RULE, SURVIVORS_RULE } from './names.js';
+import { NAMES_RULE, SHARED_NAMES_RULE, SURVIVORS_RULE } from './names.js';
 import { OPEN_WORK_RULE } from './open-work.js';
 import { FORWARDING_RULE, OVERLAP_RULE, OWN_HOST_RULE } from './own-host.js';
 import { PUBLIC_SERVICES_RULE } from './public-services.js';
@@ -47,6 +48,7 @@ const RULES = [
   NAMES_RULE,
   CONNECTIONS_RULE,
   SURVIVORS_RULE,
+  SHARED_NAMES_RULE,
   CONTAINER_DNS_RULES,
   FEDERATION_RULES,
   HOST_RULES,
@@ -83,7 +85,8 @@ export function* problemSteps(
       cluster,
     ),
   ];
-  return withRunnableHints(withSafeHints(inOrderOfRepair(found)), evidence.offers).toSorted(bySeverity);
+  const ordered = inOrderOfRepair(withLostHosts(found, cluster));
+  return withRunnableHints(withSafeHints(ordered), evidence.offers).toSorted(bySeverity);
 }
 
 const EVERYTHING: HidingGap = { subject: '', cause: 'failed' };
