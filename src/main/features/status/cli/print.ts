@@ -8,7 +8,8 @@ import {
   qualifiedHealth,
 } from '../../../../shared/live/application-health.js';
 import { isHealthUnknown, type LiveProblem } from '../../../../shared/live/index.js';
-import { foldedByName } from '../../../../shared/live/names/fold.js';
+import { type FoldedProblem, foldedByCause } from '../../../../shared/live/names/fold.js';
+import { isLostHost } from '../../../../shared/live/problems.js';
 import {
   asName,
   asNode,
@@ -109,12 +110,13 @@ export function statusLines(raw: ClusterStatus, style: Style, verbose = false): 
       lines.push(node !== undefined && GOOD.has(node.status) && !node.notWorking ? row : style('red', row));
     });
   }
-  const list = (title: string, found: readonly LiveProblem[]): void => {
+  const list = (title: string, found: readonly FoldedProblem[]): void => {
     if (found.length > 0) lines.push('');
     for (const [first, ...others] of groupSimilar(found, causeOf)) {
+      const details = [first, ...(isLostHost(first) ? others : [])].flatMap((one) => one.details ?? []);
       lines.push(
         `${title} ${say(first.message)}`,
-        ...adviceLines(first, style),
+        ...adviceLines({ ...first, details }, style),
         ...similarLines(others, style),
       );
     }
@@ -124,7 +126,7 @@ export function statusLines(raw: ClusterStatus, style: Style, verbose = false): 
     style('yellow', msg`service:`),
     raw.notes.filter(({ code }) => code === 'service-maintenance'),
   );
-  const folded = foldedByName([...raw.problems, ...raw.warnings, ...raw.notes]);
+  const folded = foldedByCause([...raw.problems, ...raw.warnings, ...raw.notes]);
   list(style('red', msg`problem:`), withoutExplained(folded.filter(({ severity }) => severity === 'error')));
   list(
     style('yellow', msg`warning:`),

@@ -4,7 +4,7 @@ import { canRun, offersOf } from '../../../../shared/availability.js';
 import type { LiveProblem, Remedy } from '../../../../shared/live/index.js';
 import type { FoldedProblem } from '../../../../shared/live/names/fold.js';
 import { muteHint } from '../../../../shared/live/names/text.js';
-import { isVerdict } from '../../../../shared/live/problems.js';
+import { isLostHost, isVerdict } from '../../../../shared/live/problems.js';
 import { ownRemedies, remedyTest, suggestedBy } from '../../../../shared/live/remedies.js';
 import type { DatacenterStatus } from '../../../../shared/live/status.js';
 import { commandLine, quote } from '../../../../shared/shell/index.js';
@@ -79,11 +79,11 @@ export function adviser(
   return (problem) => ({ ...problem, remedies: ownRemedies(problem).filter(isPossible).flatMap(commandsOf) });
 }
 
-const MAX_DETAILS = 5;
+const MAX_DETAILS = { ofName: 5, ofHost: 20 };
 
-/** Returns the lines below a problem: the details of a verdict, and the advice. */
+/** Returns the lines below a problem: its details, and the advice. */
 export function adviceLines({ details = [], ...problem }: FoldedProblem, style: Style): string[] {
-  const shown = details.slice(0, MAX_DETAILS);
+  const shown = details.slice(0, isLostHost(problem) ? MAX_DETAILS.ofHost : MAX_DETAILS.ofName);
   const more = details.length - shown.length;
   const texts = [...shown.map(({ message }) => message), ...(more > 0 ? [moreSimilar(more)] : [])];
   const advice = [...shown, problem].flatMap((one) => ownAdvice(one, style));

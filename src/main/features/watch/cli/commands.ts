@@ -9,7 +9,7 @@ import { toJson } from '../../../../shared/json.js';
 import { keyOf } from '../../../../shared/live/alerts.js';
 import type { ApplicationHealth } from '../../../../shared/live/application-health.js';
 import { type Alert, hasError, type LiveProblem } from '../../../../shared/live/index.js';
-import { foldedByName } from '../../../../shared/live/names/fold.js';
+import { foldedByCause } from '../../../../shared/live/names/fold.js';
 import { msg } from '../../../../shared/text/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { App } from '../../../cli/app.js';
@@ -46,16 +46,16 @@ const entriesOf = (
   style: Style,
 ): Entry[] => [
   [`${style.say(cluster)}: ${healthText(healthy, unknown === true, style, applications)}`],
-  ...foldedByName([...began, ...notes]).map(
+  ...foldedByCause([...began, ...notes]).map(
     (one): Entry => [
       `  ${style(one.severity === 'error' ? 'red' : 'yellow', TITLES[one.severity])} ${style.say(one.message)}`,
       ...adviceLines(one, style),
     ],
   ),
-  ...foldedByName(ended).map(
+  ...foldedByCause(ended).map(
     ({ message }): Entry => [`  ${style('green', msg`resolved:`)} ${style.say(message)}`],
   ),
-  ...foldedByName(withdrawn).map(
+  ...foldedByCause(withdrawn).map(
     ({ message }): Entry => [`  ${style('dim', msg`no longer reported:`)} ${style.say(message)}`],
   ),
 ];
