@@ -15,7 +15,7 @@ export function DestroyDialog() {
   const name = useDocument(documentName);
   // While the dialog is closed, edits must not make it sort thousands of names.
   const draft = useDocument((state) => (dialog?.kind === 'destroy' ? state.shown.draft : undefined));
-  const nodes = (draft?.datacenters ?? []).flatMap((dc) => dc.nodes.map((node) => node.host));
+  const nodes = (draft?.datacenters ?? []).flatMap((dc) => dc.nodes.map((node) => node.host ?? ''));
   const [typed, setTyped] = useState('');
   const [keepData, setKeepData] = useState(false);
   const [snapshot, setSnapshot] = useState(true);
