@@ -11,7 +11,7 @@ import type { RegistrarStatus } from '../shared/capabilities/registrar/labels/st
 const isText = (value: unknown): value is string => typeof value === 'string' && value !== '';
 const isAddress = (value: unknown): boolean => isText(value) && isIP(value) !== 0;
 
-const RULES: Readonly<Record<keyof RegistrarSettings, (value: unknown) => boolean>> = {
+const RULES: Readonly<Record<Exclude<keyof RegistrarSettings, 'hosts'>, (value: unknown) => boolean>> = {
   agent: (value) => isText(value) && value.startsWith('http://') && URL.canParse(value),
   token: (value) => value === undefined || (isText(value) && /^[\x21-\x7e]+$/.test(value)),
   node: isText,
@@ -40,11 +40,11 @@ function parseSettings(text: string): RegistrarSettings {
 }
 
 /** Returns a function that reads the settings. It returns the same object until the file changes, and throws if the file is not valid. */
-export function settingsReader(path: string): () => RegistrarSettings {
+export function settingsReader(path: string, hosts?: RegistrarSettings['hosts']): () => RegistrarSettings {
   let last: { text: string; settings: RegistrarSettings } | undefined;
   return () => {
     const text = readFileSync(path, 'utf8');
-    if (last?.text !== text) last = { text, settings: parseSettings(text) };
+    if (last?.text !== text) last = { text, settings: { ...parseSettings(text), hosts } };
     return last.settings;
   };
 }

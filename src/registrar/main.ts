@@ -2,8 +2,10 @@
  * Entry point of the registrar: `node registrar.cjs SETTINGS_FILE [last-answers FOLDER DATACENTER]`.
  * With `redeploy ARGUMENT…`, it calls the one that runs.
  */
+
 import { writeSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { HOSTS_OPTION } from '../shared/capabilities/registrar/labels/settings.js';
 import { settingsReader } from './files.js';
 import { messageOf } from './http.js';
 import { NETWORK } from './network.js';
@@ -18,7 +20,16 @@ function log(line: string): void {
   }
 }
 
-async function main([settingsFile, command, ...args]: readonly string[]): Promise<void> {
+/** Takes the hosts of the nodes from the end of the arguments. Those of `redeploy` are the user's. */
+function withoutHosts(argv: readonly string[]): { words: readonly string[]; hosts?: Record<string, string> } {
+  const last = argv.at(-1) ?? '';
+  if (argv[1] === 'redeploy' || !last.startsWith(HOSTS_OPTION)) return { words: argv };
+  return { words: argv.slice(0, -1), hosts: JSON.parse(last.slice(HOSTS_OPTION.length)) };
+}
+
+async function main(argv: readonly string[]): Promise<void> {
+  const { words, hosts } = withoutHosts(argv);
+  const [settingsFile, command, ...args] = words;
   const [folder, datacenter] = command === 'last-answers' ? args : [];
   const lastAnswers = folder && datacenter ? { folder, datacenter } : undefined;
   if (settingsFile === undefined || (command !== undefined && command !== 'redeploy' && !lastAnswers))
@@ -27,7 +38,7 @@ async function main([settingsFile, command, ...args]: readonly string[]): Promis
     );
   const settings = settingsReader(settingsFile)();
   if (command === 'redeploy') return await relay(settings, args);
-  const registrar = new Registrar(resolve(settingsFile), log, NETWORK, lastAnswers);
+  const registrar = new Registrar(resolve(settingsFile), log, NETWORK, lastAnswers, hosts);
   listen(
     settings,
     (socket) => void registrar.redeploy(socket),

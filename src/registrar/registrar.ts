@@ -59,8 +59,9 @@ export class Registrar {
     private readonly log: (line: string) => void,
     network: Network = NETWORK,
     lastAnswers?: LastAnswerOptions,
+    hosts?: RegistrarSettings['hosts'],
   ) {
-    this.#readSettings = settingsReader(settingsFile);
+    this.#readSettings = settingsReader(settingsFile, hosts);
     this.#settings = this.#readSettings();
     const engine = new Engine(this.#settings.dockerSocket);
     this.#host = {

@@ -386,3 +386,23 @@ describe('the program redeploy', () => {
     expect(removed(planDestroy(on, present('foreign')))).toEqual([]);
   });
 });
+
+describe('the hosts by which redeploy names the nodes', () => {
+  const knowingHosts = (hosts: string | undefined): Facts =>
+    onSecond(({ container, ...rest }) => {
+      const { 'raftyard.hosts': _known, ...labels } = container?.labels ?? {};
+      const wanted = hosts === undefined ? labels : { ...labels, 'raftyard.hosts': hosts };
+      return { ...rest, ...(container && { container: { ...container, labels: wanted } }) };
+    });
+
+  it('are the last argument of a new registrar', () => {
+    const [step] = stepsOfKind(planApply(on, running(on)), 'registrar-run');
+    const hosts = '--hosts={"node1":"docker01","node2":"docker02","node3":"docker03"}';
+    expect(step?.action).toHaveProperty(['container', 'command'], expect.arrayContaining([hosts]));
+  });
+
+  it('replace a registrar that knows wrong ones, but not one that knows none', () => {
+    expect(kinds(planApply(on, knowingHosts('{"node3":"docker09"}')))).toEqual(['registrar-run']);
+    expect(kinds(planApply(on, knowingHosts(undefined)))).toEqual([]);
+  });
+});

@@ -7,19 +7,21 @@ import { secretPlaceholder } from '../../../desired/paths.js';
 import { DOCKER_SOCKET } from '../../../desired/services.js';
 import type { CompanionContainer, DesiredNode } from '../../../desired/types.js';
 import { digestOf } from '../../../digest.js';
+import { hostsOfNodes } from '../../../topology/host-names.js';
 import { registrarSettingsOf } from '../../../topology/registrar-preview.js';
 import type { Topology } from '../../../topology/types.js';
 import {
   canonicalAddress,
   endpoint,
+  LARGE_CLUSTER,
   parseEndpoint,
   parseImage,
   runReference,
 } from '../../../values/index.js';
-import { type RegistrarSettings, registrarCommand } from '../labels/settings.js';
+import { HOSTS_OPTION, type RegistrarSettings, registrarCommand } from '../labels/settings.js';
 import type { MappingOptions } from '../labels/types.js';
 import { registrarToken } from './acl.js';
-import { LAST_ANSWERS_LABEL, REGISTRAR_LABEL, registrarName, registrarPaths } from './paths.js';
+import { HOSTS_LABEL, LAST_ANSWERS_LABEL, REGISTRAR_LABEL, registrarName, registrarPaths } from './paths.js';
 
 /** Returns the options with which a node's containers are mapped to services. */
 export function mappingOptions(
@@ -59,12 +61,27 @@ export function settingsTemplate(topology: Topology, node: DesiredNode): string 
 }
 
 /**
- * Returns the registrar's container. Its configuration label changes with the image, the program and the settings, but not with the token.
+ * Returns the hosts by which `redeploy` names the nodes, as JSON; undefined if none is named differently. In a large cluster, a registrar
+ * knows only its own, or each added node would replace all registrars.
+ */
+export function hostsKnownTo(topology: Topology, { node }: DesiredNode): string | undefined {
+  const isLarge = topology.hosts.length > LARGE_CLUSTER;
+  const all = hostsOfNodes(topology);
+  const known = (isLarge ? [node] : [...all.keys()]).filter((name) => all.has(name));
+  return known.length === 0
+    ? undefined
+    : JSON.stringify(Object.fromEntries(known.map((name) => [name, all.get(name)])));
+}
+
+/**
+ * Returns the registrar's container. Its configuration label changes with the image, the program and the settings, but not with the token
+ * or the hosts.
  * @param wanted `image` as in the document; `program` is the SHA-256 of the bundle
  */
 export function registrarContainer(
   { clusterId, workdir, datacenter, dns }: DesiredNode,
   wanted: { readonly image: string; readonly program: string; readonly template: string },
+  hosts?: string,
 ): CompanionContainer {
   const { config, state, program, settings } = registrarPaths(workdir);
   const folder = dns?.resolver?.lastAnswers;
@@ -85,9 +102,11 @@ export function registrarContainer(
   return {
     name: registrarName(clusterId),
     ...made,
+    command: hosts === undefined ? made.command : [...made.command, HOSTS_OPTION + hosts],
     labels: {
       [REGISTRAR_LABEL]: clusterId,
       ...(folder && { [LAST_ANSWERS_LABEL]: folder }),
+      ...(hosts && { [HOSTS_LABEL]: hosts }),
       [CONFIG_LABEL]: digestOf({ ...wanted, ...made, digest, host: COMPANION_HOST_CONFIG }),
     },
   };

@@ -11,6 +11,9 @@ export const REGISTRAR_LABEL = 'raftyard.registrar';
 /** Label of a registrar that keeps last answers. Its value is their folder. */
 export const LAST_ANSWERS_LABEL = 'raftyard.last-answers';
 
+/** Label of a registrar that was told the hosts of nodes. */
+export const HOSTS_LABEL = 'raftyard.hosts';
+
 /** Returns the name of a cluster's registrar container, the same on every host. */
 export const registrarName = (clusterId: string): string => `raftyard-registrar-${clusterId.slice(0, 8)}`;
 

@@ -7,11 +7,20 @@ export interface RegistrarSettings extends MappingOptions {
   readonly agent: string;
   /** Absent without ACLs. */
   readonly token?: string;
+  /** The hosts of the nodes that are named differently. They come from {@link HOSTS_OPTION}, and not from the file. */
+  readonly hosts?: Readonly<Record<string, string>> | undefined;
   /** Path of the engine's socket, as the registrar sees it. */
   readonly dockerSocket: string;
   /** Path of the status file, as the registrar sees it. It is replaced by renaming, so its folder must be writable. */
   readonly statusFile: string;
 }
+
+/** Begins the registrar's last argument, whose value is JSON. */
+export const HOSTS_OPTION = '--hosts=';
+
+/** Returns the name by which a user knows a node. */
+export const hostOf = ({ hosts = {} }: Pick<RegistrarSettings, 'hosts'>, node: string): string =>
+  (Object.hasOwn(hosts, node) ? hosts[node] : undefined) ?? node;
 
 /**
  * Returns the command that runs the registrar. The flags keep its memory small.
