@@ -9,17 +9,20 @@ const LONG_STAGE_SECONDS = 30;
 const english = (parts: TemplateStringsArray, ...values: readonly (string | number)[]): string =>
   String.raw({ raw: parts }, ...values);
 
-const linesAbout = (turn: HeldTurn): string[] => [
-  `${whoHoldsTurn(english, turn)}.`,
-  howToEndTurn(english, turn),
-];
-
 export class Blockage {
   /** The turn that this run waits for. Later runs on this host wait for it too. */
   turn: HeldTurn | undefined;
   readonly #said = new Set<string>();
 
-  constructor(private readonly caller: Pick<Caller, 'say'>) {}
+  constructor(
+    private readonly caller: Pick<Caller, 'say'>,
+    private readonly hostOf: (node: string) => string,
+  ) {}
+
+  #linesAbout(held: HeldTurn): string[] {
+    const turn = { ...held, node: this.hostOf(held.node) };
+    return [`${whoHoldsTurn(english, turn)}.`, howToEndTurn(english, turn)];
+  }
 
   sayOnce(subject: string, ...lines: string[]): void {
     if (this.#said.has(subject)) return;
@@ -34,16 +37,16 @@ export class Blockage {
     const { stage, stageSeconds, programPid } = turn.report;
     // A withdrawal ends by itself, after the time that its user has chosen.
     const isLong = stageSeconds >= LONG_STAGE_SECONDS && stage !== 'withdrawal';
-    if (isLong) this.sayOnce(`${turn.node} ${programPid} ${stage}`, ...linesAbout(turn));
+    if (isLong) this.sayOnce(`${turn.node} ${programPid} ${stage}`, ...this.#linesAbout(turn));
   }
 
   /** Returns the failure of a run that has waited too long for the redeploy on a node. */
   timedOut(node: string): Failure {
     return new Failure(
-      `The redeploy on ${node} has made no progress within the timeout. Try again when it has ended, or raise --timeout.`,
+      `The redeploy on ${this.hostOf(node)} has made no progress within the timeout. Try again when it has ended, or raise --timeout.`,
       ...(this.turn === undefined
         ? ['It is waiting for another redeploy. "raftyard status FILE" shows which host holds the turn.']
-        : linesAbout(this.turn)),
+        : this.#linesAbout(this.turn)),
     );
   }
 }

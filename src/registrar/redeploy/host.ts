@@ -1,5 +1,7 @@
 /** What the stages of a redeploy work with. */
+
 import type { ContainerExit } from '../../shared/capabilities/registrar/labels/exits.js';
+import { hostOf } from '../../shared/capabilities/registrar/labels/settings.js';
 import type { ContainerEvent, Engine } from '../engine.js';
 import type { Blockage } from './blockage.js';
 import type { Caller } from './caller.js';
@@ -24,6 +26,10 @@ export interface Host extends Sources {
   /** Starts a pass. */
   wake(): void;
 }
+
+/** Returns the name by which a user knows a node, by default this one. */
+export const hostNamed = (host: Sources, node = host.settings().node): string =>
+  hostOf(host.settings(), node);
 
 /** One call of the program. */
 export interface Run {

@@ -1,5 +1,7 @@
 /** Says where to repair a service of which this host has the last healthy instances. Pure. */
+
 import { isDnsName } from '../../shared/capabilities/registrar/labels/mapping.js';
+import { hostOf } from '../../shared/capabilities/registrar/labels/settings.js';
 import type { InspectedContainer } from '../../shared/capabilities/registrar/labels/types.js';
 import { isClaimId } from '../../shared/values/claims.js';
 import type { CatalogNode } from '../agent.js';
@@ -30,10 +32,14 @@ export class Sightings {
   }
 }
 
-function whereToRepair(name: string, sighted: readonly string[], otherNodes: OtherNodes): string {
-  const withAddress = ({ Node, Address }: CatalogNode): string => `${Node} (${Address})`;
+function whereToRepair(survey: Survey, sightings: Sightings, otherNodes: OtherNodes): string {
+  const { name } = survey;
+  const sighted = sightings.nodesOf(name);
+  const withAddress = ({ Node, Address }: CatalogNode): string => `${hostOf(survey, Node)} (${Address})`;
   // A node that has left the cluster needs no repair.
-  const down = otherNodes?.filter(({ Node }) => sighted.includes(Node)).map(withAddress) ?? sighted;
+  const down =
+    otherNodes?.filter(({ Node }) => sighted.includes(Node)).map(withAddress) ??
+    sighted.map((node) => hostOf(survey, node));
   if (down.length > 0)
     return `${name} is down on ${down.join(' and ')}. Run the same redeploy there first, or start its container.`;
   const guesses = otherNodes?.map(withAddress) ?? [];
@@ -48,7 +54,7 @@ export const lastInstanceAdvice = (
   otherNodes: OtherNodes,
 ): string[] => [
   `No other host has a healthy instance of ${namesIn(last)}.`,
-  ...last.map(({ name }) => whereToRepair(name, sightings.nodesOf(name), otherNodes)),
+  ...last.map((survey) => whereToRepair(survey, sightings, otherNodes)),
 ];
 
 /** Returns the arguments of `docker compose up` that add as many containers as each service has. */

@@ -4,7 +4,7 @@
  */
 import type { HeldTurn } from '../../shared/values/turn-words.js';
 import { Alarm } from '../alarm.js';
-import type { Run } from './host.js';
+import { hostNamed, type Run } from './host.js';
 
 const POLL_MS = 100;
 
@@ -37,7 +37,7 @@ export async function awaitOwnHost(run: Run): Promise<void> {
     const process = isKnown ? ` (process ${programPid} on ${machine})` : '';
     blockage.sayOnce(
       first.hold.claimIds.join(),
-      `Waiting for the redeploy on ${host.settings().node} that started earlier${process}.`,
+      `Waiting for the redeploy on ${hostNamed(host)} that started earlier${process}.`,
     );
     const turn = turnOf(first);
     blockage.waitFor(turn);

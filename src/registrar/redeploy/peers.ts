@@ -5,7 +5,9 @@
  * It may fail for a harmless reason, such as a firewall or another version's path. An instance that does not answer is therefore trusted
  * once it has kept passing for longer than its own agent needs to notice a hang.
  */
+
 import { BlockList, isIP, isIPv6 } from 'node:net';
+import { hostOf } from '../../shared/capabilities/registrar/labels/settings.js';
 import { durationMs } from '../../shared/values/duration.js';
 import type { HealthEntry } from '../agent.js';
 import { resolveCheck } from '../follow-redirects.js';
@@ -140,7 +142,7 @@ export class Peers {
   #waitFor(survey: Survey): Standing {
     const { blockage, request, hold } = this.run;
     const peers = [...(this.#known.get(survey.name)?.values() ?? [])];
-    const nodes = [...new Set(peers.map(({ node }) => node))].join(', ');
+    const nodes = [...new Set(peers.map(({ node }) => hostOf(survey, node)))].join(', ');
     const doubt = `${survey.name} on ${nodes} counts as passing, but this host cannot confirm that it answers.`;
     const noticeMs = noticeMsOf(ownCheckIn(survey));
     blockage.sayOnce(doubt, `${doubt} Waiting up to ${seconds(noticeMs)} to see that it keeps passing.`);

@@ -1,6 +1,6 @@
 /** Reads the host and the catalog for a redeploy, and repeats that until it can decide. */
 import { registeredContainers } from '../../shared/capabilities/registrar/labels/ownership.js';
-import type { RegistrarSettings } from '../../shared/capabilities/registrar/labels/settings.js';
+import { hostOf, type RegistrarSettings } from '../../shared/capabilities/registrar/labels/settings.js';
 import type { AgentApi } from '../agent.js';
 import { Alarm } from '../alarm.js';
 import type { Containers, ContainerView } from '../containers.js';
@@ -52,7 +52,7 @@ export class Reader {
     const [settings, api, containers] = [this.host.settings(), this.host.agent(), this.host.containers()];
     const ask = <T>(request: Promise<T>): Promise<T> =>
       request.catch((error: unknown) => {
-        throw new Error(`The Consul agent on ${settings.node} fails: ${messageOf(error)}.`);
+        throw new Error(`The Consul agent on ${hostOf(settings, settings.node)} fails: ${messageOf(error)}.`);
       });
     if ((await ask(api.leader())) === '') throw new Error('The cluster has no leader.');
     const entries = [];
@@ -67,6 +67,7 @@ export class Reader {
     const surveys = entries.map((found) => ({
       ...found,
       node: settings.node,
+      hosts: settings.hosts,
       agent,
       instances: instances.filter(({ service }) => isSameName(service.Name, found.name)),
     }));

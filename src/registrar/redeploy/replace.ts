@@ -4,7 +4,7 @@ import { endsNowhere, resolveCheck } from '../follow-redirects.js';
 import { messageOf } from '../http.js';
 import { ADVICE, httpCheckOf } from './check-advice.js';
 import { StartedContainers } from './exits.js';
-import type { Run } from './host.js';
+import { hostNamed, type Run } from './host.js';
 import type { Instance } from './instances.js';
 import { logLines } from './logs.js';
 import { type Overlap, Undone } from './overlap.js';
@@ -68,7 +68,7 @@ function tellPassed({ host, caller }: Run, { surveys }: Outcome): void {
   for (const survey of surveys)
     if (!present.includes(survey)) caller.warn(`This host has no instance of ${survey.name}.`);
     else if (isHidden(survey)) caller.warn(`ACLs hide ${survey.name} from DNS.`);
-  caller.say(`${namesIn(present)} passes on ${host.settings().node}.`);
+  caller.say(`${namesIn(present)} passes on ${hostNamed(host)}.`);
 }
 
 /**

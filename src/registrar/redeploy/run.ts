@@ -4,7 +4,7 @@ import { messageOf } from '../http.js';
 import { Blockage } from './blockage.js';
 import { Caller } from './caller.js';
 import { Hold } from './hold.js';
-import type { Host, Run } from './host.js';
+import { type Host, hostNamed, type Run } from './host.js';
 import { Listeners } from './listeners.js';
 import { Overlap, Undone } from './overlap.js';
 import { awaitOwnHost } from './own-host.js';
@@ -66,7 +66,7 @@ async function redeploy(host: Host, caller: Caller, request: Request): Promise<v
     request,
     hold,
     reader,
-    blockage: new Blockage(caller),
+    blockage: new Blockage(caller, (node) => hostNamed(host, node)),
     listeners: new Listeners(host.deafPorts),
     neighbors: new Set(),
   };

@@ -1,4 +1,5 @@
 /** Says what a command has changed, by comparing the instances before and after it. Pure. */
+import { hostOf } from '../../shared/capabilities/registrar/labels/settings.js';
 import { differingObjects } from '../../shared/capabilities/registrar/labels/traefik-objects.js';
 import { isClaimId } from '../../shared/values/claims.js';
 import { type Instance, isCritical, isSameName } from './instances.js';
@@ -67,7 +68,7 @@ function portWarnings({ name, instances }: Survey, before: readonly Instance[]):
   ];
 }
 
-function traefikWarnings({ node, instances, visible }: Survey): string[] {
+function traefikWarnings({ node, hosts, instances, visible }: Survey): string[] {
   const servingElsewhere = visible.filter(
     ({ Node, Service, Checks }) =>
       !isSameName(Node.Node, node) && !isClaimId(Service.ID) && !Checks.some(isCritical),
@@ -75,7 +76,7 @@ function traefikWarnings({ node, instances, visible }: Survey): string[] {
   const conflicts = servingElsewhere.flatMap(({ Node, Service }) =>
     instances
       .flatMap(({ service }) => differingObjects(service.Tags, Service.Tags ?? []))
-      .map((object) => ({ object, rival: Node.Node })),
+      .map((object) => ({ object, rival: hostOf({ hosts }, Node.Node) })),
   );
   return distinct(conflicts.map(({ object }) => object)).map((object) => {
     const rivals = distinct(

@@ -1,12 +1,14 @@
 /** Decides from one reading what a redeploy may take out of DNS. Pure. */
+
 import { isDnsName } from '../../shared/capabilities/registrar/labels/mapping.js';
 import { containerOfService } from '../../shared/capabilities/registrar/labels/ownership.js';
+import { hostOf, type RegistrarSettings } from '../../shared/capabilities/registrar/labels/settings.js';
 import { isClaimId } from '../../shared/values/claims.js';
 import type { AgentState, HealthEntry } from '../agent.js';
 import { checksAt, type Instance, isCritical, isInstance, isPassing, isSameName } from './instances.js';
 
 /** What is known about one service. */
-export interface Survey {
+export interface Survey extends Pick<RegistrarSettings, 'hosts'> {
   readonly name: string;
   readonly node: string;
   /** Its instances on this host, by their labels. */
@@ -45,9 +47,9 @@ export function obstacleOf(survey: Survey): string | undefined {
     agent.checks.some(({ CheckID }) => CheckID === `_service_maintenance:${ID}`),
   );
   if (paused !== undefined)
-    return `The instance ${paused.ID} is in maintenance, and replacing it would end that. End it first: raftyard maintenance FILE --node ${node} --service ${paused.ID} --off`;
+    return `The instance ${paused.ID} is in maintenance, and replacing it would end that. End it first: raftyard maintenance FILE --node ${hostOf(survey, node)} --service ${paused.ID} --off`;
   if (instances.length > 0 && isHidden(survey))
-    return `ACLs hide ${name} on ${node} from requests without a token, such as those of DNS. Allow them to read the service and its nodes; "raftyard lookup FILE ${name}" has the details.`;
+    return `ACLs hide ${name} on ${hostOf(survey, node)} from requests without a token, such as those of DNS. Allow them to read the service and its nodes; "raftyard lookup FILE ${name}" has the details.`;
   return undefined;
 }
 

@@ -1,5 +1,5 @@
 /** Waits until a run may replace this host's instances, and decides which of them leave DNS. */
-import type { Run } from './host.js';
+import { hostNamed, type Run } from './host.js';
 import { isSameName, isUndecided } from './instances.js';
 import { lastInstanceAdvice, type OtherNodes, singleHostAdvice } from './last-instance.js';
 import { Peers } from './peers.js';
@@ -110,7 +110,7 @@ class Wait {
     const hasReleaseToKeep = serving.length > 0;
     if (place.failed !== undefined && hasReleaseToKeep)
       throw new Failure(
-        `The redeploy on ${place.failed} failed while this host waited, so this host keeps its release.`,
+        `The redeploy on ${hostNamed(this.run.host, place.failed)} failed while this host waited, so this host keeps its release.`,
       );
     this.#followQueue(place);
 
@@ -168,12 +168,13 @@ class Wait {
 
   /** @throws Failure if the queue stands still */
   #followQueue({ ahead: [first], turn, hasMoved }: Place): void {
-    const { request, hold, blockage } = this.run;
+    const { host, request, hold, blockage } = this.run;
     if (hasMoved) {
       this.#movedAt = performance.now();
       hold.moved();
     }
-    if (first !== undefined) blockage.sayOnce(first, `Waiting for the redeploy on ${first}.`);
+    if (first !== undefined)
+      blockage.sayOnce(first, `Waiting for the redeploy on ${hostNamed(host, first)}.`);
     blockage.waitFor(turn);
     // A run tells of its progress only with its next beat.
     const standsStill = performance.now() - this.#movedAt > request.timeoutMs + BEAT_MS;

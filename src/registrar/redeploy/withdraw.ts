@@ -1,5 +1,5 @@
 /** Keeps this host's instances out of DNS, from the start of the turn to the end of the command. */
-import type { Run } from './host.js';
+import { hostNamed, type Run } from './host.js';
 import { isSameName, withoutNumber } from './instances.js';
 import { Failure, type Reading } from './reader.js';
 import { seconds } from './request.js';
@@ -40,11 +40,11 @@ export class Withdrawal {
   async begin(): Promise<void> {
     const { host, caller, request, hold, reader } = this.run;
     const { reading, protect, last } = this.turn;
-    const { node } = host.settings();
+    const here = hostNamed(host);
     hold.enter('withdrawal');
     this.#withdraw();
     if (protect.length === 0) {
-      if (last.length === 0) caller.say(`${node} has no instance of ${namesIn(reading.surveys)} in DNS.`);
+      if (last.length === 0) caller.say(`${here} has no instance of ${namesIn(reading.surveys)} in DNS.`);
       return;
     }
     const deadline = performance.now() + SYNC_MS;
@@ -61,11 +61,11 @@ export class Withdrawal {
       if (!isListed(hold.withdrawn, current.surveys)) {
         endsAt = now + request.waitMs;
         caller.say(
-          `${namesIn(protect)} on ${node} has left DNS. Waiting ${seconds(request.waitMs)} for its clients.`,
+          `${namesIn(protect)} on ${here} has left DNS. Waiting ${seconds(request.waitMs)} for its clients.`,
         );
       } else if (now > deadline)
         throw new Failure(
-          `The catalog still lists ${namesIn(protect)} on ${node}. "raftyard status FILE" shows what to repair.`,
+          `The catalog still lists ${namesIn(protect)} on ${here}. "raftyard status FILE" shows what to repair.`,
         );
       return undefined;
     });

@@ -246,7 +246,7 @@ it('tells another host how to end a hung command', async () => {
   const { code, text } = await redeploy('docker02', '--timeout 1 web touch /tmp/never');
   expect([code, text]).toEqual([
     1,
-    expect.stringMatching(/node3 has held the turn to redeploy web for \d\d s/),
+    expect.stringMatching(/docker03 has held the turn to redeploy web for \d\d s/),
   ]);
   await on('docker03', adviceIn(text));
   await settled();
@@ -279,7 +279,7 @@ it('puts the last instance back if the others fail during the command', async ()
   await others('docker start web');
   await eventually(() => listed('web?passing')).toEqual(['node1:web:80', 'node2:web:80']);
   await on('docker03', 'touch /tmp/go');
-  await eventually(printed).toContain('web passes on node3');
+  await eventually(printed).toContain('web passes on docker03');
   await settled();
 });
 
@@ -288,7 +288,7 @@ it('waits for a repair that starts late and is slow, and names its host otherwis
   await eventually(() => listed('web')).toEqual(['node3:web:80']);
   expect(await redeploy('docker03', 'web touch /tmp/never')).toMatchObject({
     code: 1,
-    text: expect.stringMatching(/web is down on node1 .* and node2 .*--last/s),
+    text: expect.stringMatching(/web is down on docker01 .* and docker02 .*--last/s),
   });
   const outcomes = await underRequests(topology, 'web.service.consul', 8087, async () => {
     await started('--wait 1 web ship web 8087 late', 'for that to begin');
@@ -296,7 +296,7 @@ it('waits for a repair that starts late and is slow, and names its host otherwis
     const repair = (host: string) => redeploy(host, "web sh -c 'sleep 8; ship web 8087 late'");
     for (const { code, text } of await Promise.all(['docker01', 'docker02'].map(repair)))
       expect(code, text).toBe(0);
-    await eventually(printed).toContain('web passes on node3');
+    await eventually(printed).toContain('web passes on docker03');
   });
   expect(new Set(outcomes)).toEqual(new Set(['fix', 'late']));
   await settled();
@@ -310,7 +310,7 @@ it('lets a repair pass that must queue for another of its services', async () =>
   await started(`--wait 1 ${both}`, 'for that to begin');
   const { code, text } = await redeploy('docker02', both);
   expect(code, text).toBe(0);
-  await eventually(printed).toContain('web, cart passes on node3');
+  await eventually(printed).toContain('web, cart passes on docker03');
   await settled();
 });
 
@@ -331,7 +331,7 @@ it('reports a moved tag, a changed port, a differing router and a service that w
   expect(text).toMatch(/old image was cart:latest \((\w{12})\), and its new image is cart:latest \((?!\1)/);
   expect(text).toContain('The port of cart has changed from 8093 to 8094');
   expect(text).toContain('web was also replaced');
-  expect(text).toContain('traefik.http.routers.cart now differs from that on node2');
+  expect(text).toContain('traefik.http.routers.cart now differs from that on docker02');
   await on('docker02', 'docker rm -f cart');
   await on('docker03', 'docker rm -f cart && ship web 8087 fix && docker rmi cart:latest');
   await settled();
@@ -471,7 +471,7 @@ it('refuses if ACLs hide the service from DNS', async () => {
   await eventually(() => on('docker03', 'curl -s 127.0.0.1:8500/v1/health/service/web')).toBe('[]');
   const { code, text } = await redeploy('docker03', 'web true');
   await consul('docker01', anonymous, `-X PUT -d '{"Policies":[{"Name":"raftyard-dns"}]}'`);
-  expect([code, text]).toEqual([1, expect.stringContaining('ACLs hide web on node3')]);
+  expect([code, text]).toEqual([1, expect.stringContaining('ACLs hide web on docker03')]);
   await eventually(() => on('docker03', 'curl -s 127.0.0.1:8500/v1/health/service/web')).not.toBe('[]');
 });
 
@@ -492,7 +492,7 @@ it('leaves the queue when it is killed there', async () => {
   await eventually(() => listed('web')).not.toContain('node2:web:80');
   await on(
     'docker03',
-    `kill -9 ${await started('web touch /tmp/never', 'Waiting for the redeploy on node2')}`,
+    `kill -9 ${await started('web touch /tmp/never', 'Waiting for the redeploy on docker02')}`,
   );
   await on('docker02', `kill -9 ${first}`);
   expect((await redeploy('docker01', 'web true')).code).toBe(0);
@@ -536,7 +536,7 @@ it('ends when its registrar restarts, and refuses without one', async () => {
 it('goes on after a restart of its agent, and is void after one of its host', async () => {
   await started('--wait 15 web true', 'has left DNS');
   await on('docker03', 'docker restart consul03');
-  await eventually(printed).toContain('web passes on node3');
+  await eventually(printed).toContain('web passes on docker03');
   await started('--wait 600 web true', 'has left DNS');
   const waiting = redeploy('docker02', 'web true');
   await reboot('docker03');

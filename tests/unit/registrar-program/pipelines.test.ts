@@ -100,7 +100,7 @@ describe('a host with the last healthy instance', () => {
   it('names the host whose instance fails, before --last', async () => {
     catalog.add();
     second.ship('web', 'broken');
-    expect(await refusal()).toMatch(/web is down on n2 \(10\.0\.0\.2\)\. .*--last/s);
+    expect(await refusal()).toMatch(/web is down on h2 \(10\.0\.0\.2\)\. .*--last/s);
   });
 
   it('names the host whose container is gone, if an earlier run has seen it', async () => {
@@ -108,13 +108,13 @@ describe('a host with the last healthy instance', () => {
     release(first, 'web:1');
     await pass(5);
     second.remove('web');
-    expect(await refusal()).toMatch(/web is down on n2 \(10\.0\.0\.2\)\. .*--last/s);
+    expect(await refusal()).toMatch(/web is down on h2 \(10\.0\.0\.2\)\. .*--last/s);
   });
 
   it('otherwise names the hosts that may have had one', async () => {
     catalog.add();
     second.remove('web');
-    expect(await refusal()).toMatch(/on n2 \(10\.0\.0\.2\) or n3 \(10\.0\.0\.3\) is stopped.*--last/s);
+    expect(await refusal()).toMatch(/on h2 \(10\.0\.0\.2\) or n3 \(10\.0\.0\.3\) is stopped.*--last/s);
   });
 });
 
@@ -166,7 +166,7 @@ describe('a hung command', () => {
     ['another host', () => second],
   ])('is named by a run on %s', async (_where, host) => {
     const words =
-      'n1 has held the turn to redeploy web for 3 min, and its command has been running for 2 min';
+      'h1 has held the turn to redeploy web for 3 min, and its command has been running for 2 min';
     const hung = first.redeploy('--wait=60 web', hang);
     await pass(185);
     const blocked = host().redeploy('--timeout=5 web');
@@ -191,7 +191,7 @@ describe('a hung command', () => {
     await pass(1);
     const blocked = first.redeploy('--timeout=5 web');
     await pass(6);
-    expect([blocked.code, blocked.text]).toEqual([1, expect.stringContaining('"pgrep -af redeploy" on n1')]);
+    expect([blocked.code, blocked.text]).toEqual([1, expect.stringContaining('"pgrep -af redeploy" on h1')]);
   });
 });
 
@@ -213,7 +213,7 @@ describe('a host in the queue', () => {
     await pass(1);
     const waiting = first.redeploy('web');
     await pass(55);
-    expect(waiting.text).toBe('say Waiting for the redeploy on n2.\n');
+    expect(waiting.text).toBe('say Waiting for the redeploy on h2.\n');
   });
 });
 
@@ -258,7 +258,7 @@ describe('the last lines', () => {
     const call = first.redeploy('--wait=0 web', command);
     await pass(3);
     expect(call.code).toBe(0);
-    return call.text.split('passes on n1.\n')[1]?.trimEnd().split('\n') ?? [];
+    return call.text.split('passes on h1.\n')[1]?.trimEnd().split('\n') ?? [];
   }
 
   // biome-ignore format: one case per line
@@ -282,7 +282,7 @@ describe('the last lines', () => {
     ['The port of web has changed from 8080 to 9090', () => first.ship('web', 'web:2', { ports: { '80/tcp': 9090 } })],
     ['api was also replaced', () => first.ship('api', 'api:2')],
     ['api was also stopped', () => first.remove('api')],
-    ['traefik.http.routers.web now differs from that on n2', () => first.ship('web', 'web:2', router('web', 'b'))],
+    ['traefik.http.routers.web now differs from that on h2', () => first.ship('web', 'web:2', router('web', 'b'))],
   ])('warn: %s', async (warning, command) => {
     first.ship('api', 'api:1');
     second.ship('web', 'web:1', router('web', 'a'));
@@ -518,7 +518,7 @@ describe('another host’s instance that counts as passing', () => {
     expect(call).toMatchObject({
       code: 1,
       hasRun: false,
-      text: expect.stringContaining('web is down on n2'),
+      text: expect.stringContaining('web is down on h2'),
     });
     expect(call.text).not.toContain('has left DNS');
   });

@@ -73,6 +73,7 @@ export class SimulatedHost {
   ) {
     const settings = {
       node: `n${number}`,
+      hosts: { n1: 'h1', n2: 'h2' },
       address: `10.0.0.${number}`,
       agent: '',
       dockerSocket: '',
