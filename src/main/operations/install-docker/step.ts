@@ -1,83 +1,14 @@
 /** The step that installs Docker Engine. It runs exactly the commands that its plan shows. */
-import { cleanField } from '../../../shared/clean.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { DockerInstallAction } from '../../../shared/plan/operation-data/install-docker.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
-import { type Message, msg, type Text } from '../../../shared/text/index.js';
-import { type StepContext, stopIfCancelled } from '../../engine/apply/context.js';
+import { type Message, msg } from '../../../shared/text/index.js';
 import type { StepResult } from '../../engine/apply/scheduler.js';
 import { runAsRoot } from '../../engine/apply/steps/files.js';
+import { type Context, reasonOf, refreshLists, run, runOrThrow } from '../../engine/apply/steps/packages.js';
 import { ENGINE_SCRIPT } from '../../engine/preflight/installer.js';
-import type { ExecResult } from '../../host/types.js';
-import { pollUntil } from '../../lib/wait.js';
 
-type Context = Pick<StepContext, 'connection' | 'signal' | 'cutOff' | 'progress' | 'output'>;
-
-/** A slow mirror needs minutes for some 100 MB. */
-const COMMAND_MS = 30 * 60_000;
-
-/** A package manager that is stopped halfway leaves the host damaged, so it ignores a lost connection. */
-const RUN = `${SEARCH_PATH}; LC_ALL=C; export LC_ALL; trap '' HUP PIPE; exec "$@" </dev/null`;
-
-function runOnce(context: Context, command: readonly string[]): Promise<ExecResult> {
-  stopIfCancelled(context);
-  return context.connection.exec(['sh', '-c', RUN, 'sh', ...command], {
-    root: true,
-    signal: context.cutOff,
-    timeoutMs: COMMAND_MS,
-    onOutput: (text) => context.output(text),
-  });
-}
-
-/** apt's own timeout covers only dpkg's locks, not those of its package lists and downloads. */
-const APT_LOCK = { everyMs: 2_000, withinMs: 5 * 60_000 };
-const isLocked = ({ code, stderr }: ExecResult): boolean =>
-  code !== 0 && /^E: Could not get lock /m.test(stderr);
-
-/** Runs a command, and repeats it while another program has one of apt's locks. @throws RaftyardError command-failed if it keeps it */
-async function run(context: Context, command: readonly string[]): Promise<ExecResult> {
-  const last = await pollUntil(
-    { ...APT_LOCK, signal: context.signal },
-    async () => {
-      const result = await runOnce(context, command);
-      if (isLocked(result)) context.progress(undefined, msg`waiting for another package manager to finish`);
-      return result;
-    },
-    (result) => !isLocked(result),
-  );
-  if (!isLocked(last)) return last;
-  throw new RaftyardError('command-failed', msg`cannot install Docker: ${reasonOf(last)}`, {
-    host: context.connection.host.name,
-    hint: msg`Another package manager is still running on the host. Try again when it has finished.`,
-    retryable: true,
-  });
-}
-
-/** Returns the end of a failed command's output. */
-function reasonOf({ code, stdout, stderr }: ExecResult): Text {
-  const lines = (stderr.trim() || stdout.trim()).split('\n').slice(-3);
-  return cleanField(lines.join(' '), 600) || msg`exit code ${code}`;
-}
-
-async function runOrThrow(context: Context, command: readonly string[], hint: Message): Promise<void> {
-  const result = await run(context, command);
-  if (result.code === 0) return;
-  throw new RaftyardError('command-failed', msg`cannot install Docker: ${reasonOf(result)}`, {
-    host: context.connection.host.name,
-    hint: /No match for argument: kernel-/.test(result.stdout + result.stderr)
-      ? msg`The package sources no longer have modules for the running kernel. Update the kernel, reboot the host, and try again.`
-      : hint,
-  });
-}
-
-/** Updates the package lists. Returns the hint for a later failure to install: an error here may concern an unrelated source. */
-async function refreshLists(context: Context, { refresh }: DockerInstallAction): Promise<Message> {
-  const result = refresh && (await run(context, refresh));
-  // apt only warns of a source that it cannot reach.
-  return result === undefined || (result.code === 0 && !result.stderr.includes('Failed to fetch'))
-    ? msg`Check that the host can reach its package sources, then try again.`
-    : msg`The package lists could not be updated first: ${reasonOf(result)}`;
-}
+const NAME = 'Docker';
 
 /** Adds Docker's repository. If it is not verified, its files are removed: they would make every later update of the host fail. */
 async function addRepository(
@@ -86,11 +17,11 @@ async function addRepository(
   hint: Message,
 ): Promise<void> {
   const { connection, cutOff } = context;
-  if (prepare !== undefined) await runOrThrow(context, prepare, hint);
+  if (prepare !== undefined) await runOrThrow(context, NAME, prepare, hint);
   try {
     for (const { path, content } of files)
       await connection.writeFile(path, content, 0o644, { parents: true, signal: cutOff });
-    const result = await run(context, verify);
+    const result = await run(context, NAME, verify);
     if (result.code !== 0)
       throw new RaftyardError(
         'command-failed',
@@ -115,11 +46,11 @@ export async function installDocker(action: DockerInstallAction, context: Contex
   const engine = await connection.script(`${SEARCH_PATH}\n${ENGINE_SCRIPT}`, [], { root: true });
   if (engine.stdout.trim() !== '') return 'skipped';
   progress(undefined, msg`updating the package lists`);
-  const hint = await refreshLists(context, action);
+  const hint = await refreshLists(context, NAME, action.refresh);
   if (action.repository !== undefined) await addRepository(context, action.repository, hint);
   progress(undefined, msg`downloading and installing the packages`);
-  await runOrThrow(context, action.install, hint);
-  await runOrThrow(context, action.start, msg`See \`journalctl -u docker\` on the host.`);
+  await runOrThrow(context, NAME, action.install, hint);
+  await runOrThrow(context, NAME, action.start, msg`See \`journalctl -u docker\` on the host.`);
   await connection.docker();
   return 'done';
 }

@@ -1,6 +1,7 @@
 /** The commands and files that install Docker on a distribution. Pure. */
 
 import type { DockerInstallAction, InstallerFacts } from '../../plan/operation-data/install-docker.js';
+import { APT_GET, aptInstall, dnfInstall } from '../../shell/packages.js';
 import { type Message, msg } from '../../text/index.js';
 import { DOCKER_DOWNLOADS } from '../../topology/install-docker.js';
 import { DEB_KEY, RPM_KEY } from './keys.js';
@@ -20,34 +21,6 @@ export interface Installation {
 const REPOSITORY = 'raftyard-docker';
 const DOCKER_PACKAGES = ['docker-ce', 'docker-ce-cli', 'containerd.io'];
 const COMMON = { kind: 'docker-install', start: ['systemctl', 'enable', '--now', 'docker'] } as const;
-
-const APT_GET = [
-  'env',
-  'DEBIAN_FRONTEND=noninteractive',
-  // Ubuntu's needrestart would restart unrelated services.
-  'NEEDRESTART_SUSPEND=1',
-  'apt-get',
-  // A new machine often runs its first upgrades at the same time.
-  '-oDPkg::Lock::Timeout=300',
-] as const;
-
-/** Nothing that is installed is removed, and the host's own configuration cannot turn signature checks off. */
-const aptInstall = (...packages: readonly string[]) =>
-  [
-    ...APT_GET,
-    '-oAPT::Get::AllowUnauthenticated=false',
-    '-oDPkg::Options::=--force-confold',
-    'install',
-    '-y',
-    '--no-install-recommends',
-    '--no-remove',
-    '--no-upgrade',
-    ...packages,
-  ] as const;
-
-/** Without the option, dnf replaces installed packages that a new one declares obsolete, such as runc or containerd. */
-const dnfInstall = (...packages: readonly string[]) =>
-  ['dnf', 'install', '-y', '--setopt=obsoletes=0', ...packages] as const;
 
 const baseOf = ({ mirror = DOCKER_DOWNLOADS }: DockerSource): string => `${mirror.replace(/\/$/, '')}/linux`;
 

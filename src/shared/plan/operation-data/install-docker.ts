@@ -1,5 +1,7 @@
 /** Facts, step and issue codes of installing Docker. */
 
+import type { PackageCommand as Command } from '../../shell/packages.js';
+
 /** Collected only on a host without the `docker` program. */
 export interface InstallerFacts {
   /** Absent if the host has neither apt-get nor dnf. */
@@ -31,8 +33,6 @@ export interface InstallerFacts {
   /** An earlier engine left containers, which the new one may start. */
   readonly oldContainers: boolean;
 }
-
-type Command = readonly [program: string, ...args: string[]];
 
 /** Installs and starts Docker Engine. The commands run as root in the order of the fields. */
 export interface DockerInstallAction {
