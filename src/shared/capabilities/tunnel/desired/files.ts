@@ -1,0 +1,85 @@
+/** The tunnel's files on a host. */
+
+import type { DesiredFile } from '../../../desired/types.js';
+import type { TunnelConfig, TunnelPeer } from '../../../plan/capability-data/tunnel.js';
+import { canonicalNetwork } from '../../../values/index.js';
+
+export const TOOLS = 'wireguard-tools';
+
+/** Tells the tunnel's own unreachable route from other routes. Every real route to the network has a lower one. */
+export const UNREACHABLE_METRIC = 51_871;
+
+/** Keeps the path through NAT and stateful firewalls open. It also renews the handshake of an idle pair. */
+const KEEPALIVE_SECONDS = 25;
+
+export function tunnelLayout(clusterId: string) {
+  const id = clusterId.slice(0, 8);
+  // The guard's rules take an interface that begins with `wg` for a tunnel.
+  const name = `wgry${id}`;
+  const [unit, routeUnit] = [`wg-quick@${name}.service`, `raftyard-tunnel-${id}.service`];
+  return {
+    name,
+    unit,
+    routeUnit,
+    key: `/etc/wireguard/${name}.key`,
+    config: `/etc/wireguard/${name}.conf`,
+    dropIn: `/etc/systemd/system/${unit}.d/raftyard.conf`,
+    routeService: `/etc/systemd/system/${routeUnit}`,
+  };
+}
+
+export type TunnelLayout = ReturnType<typeof tunnelLayout>;
+
+export const networksOf = ({ addresses }: Pick<TunnelConfig, 'addresses'>): string[] => [
+  ...new Set(addresses.flatMap((address) => canonicalNetwork(address) ?? [])),
+];
+
+/** Returns systemd's files for a tunnel in these networks. */
+export function unitFiles(layout: TunnelLayout, networks: readonly string[]): DesiredFile[] {
+  // systemd-networkd removes the routes of others when it restarts, except those of the kernel.
+  const routes = networks.map(
+    (network) =>
+      `ExecStart=/bin/sh -c 'ip route replace unreachable ${network} proto kernel metric ${UNREACHABLE_METRIC}'`,
+  );
+  const routeService = `# Written by Raftyard.
+[Unit]
+Description=Keep the traffic for ${layout.name} from the default route
+Before=${layout.unit} docker.service
+
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+${routes.join('\n')}
+
+[Install]
+WantedBy=multi-user.target
+`;
+  const dropIn = `# Written by Raftyard. Docker waits for the tunnel, and starts even if it fails.
+[Unit]
+Wants=${layout.routeUnit}
+Before=docker.service
+
+[Service]
+TimeoutStartSec=30
+`;
+  return [
+    { path: layout.routeService, mode: 0o644, content: routeService },
+    { path: layout.dropIn, mode: 0o644, content: dropIn },
+  ];
+}
+
+const peerText = ({ host, key, endpoint, addresses }: TunnelPeer): string => `
+[Peer]
+PublicKey = ${key ?? `@KEY OF ${host}@`}
+Endpoint = ${endpoint}
+AllowedIPs = ${addresses.map((address) => `${address}/32`).join(', ')}
+PersistentKeepalive = ${KEEPALIVE_SECONDS}
+`;
+
+/** Returns wg-quick's file after its first two lines, which the host adds with its private key. */
+export const configText = ({ addresses, port, mtu, peers }: TunnelConfig): string =>
+  `# Written by Raftyard.
+Address = ${addresses.join(', ')}
+ListenPort = ${port}
+MTU = ${mtu}
+${peers.map(peerText).join('')}`;
