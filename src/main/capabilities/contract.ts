@@ -4,7 +4,7 @@ import type { Abortable } from 'node:events';
 import type Docker from 'dockerode';
 import type { DesiredNode } from '../../shared/desired/types.js';
 import type { LookupNote, LookupResult } from '../../shared/live/lookup.js';
-import type { ContainerDns, FailedContainer, HostSurvey } from '../../shared/live/survey.js';
+import type { ContainerDns, FailedContainer, HostSurvey, TunnelState } from '../../shared/live/survey.js';
 import type { LiveProblem } from '../../shared/live/types.js';
 import type { AclFacts, TokenFacts } from '../../shared/plan/acl-facts.js';
 import type { Facts, ReachableFacts } from '../../shared/plan/facts.js';
@@ -25,10 +25,12 @@ import type { ConnectionOf, HostContext } from '../host/with-host.js';
 import type { LabeledProbe } from '../probes/labeled-entrances.js';
 import type { RunScript } from '../probes/unprompted.js';
 
+/** The addresses and sources replace those that core has read. */
 export type CapabilityFacts = Pick<
   ReachableFacts,
-  'applications' | 'containerApi' | 'dns' | 'workloads' | 'registrar' | 'snapshots'
->;
+  'applications' | 'containerApi' | 'dns' | 'workloads' | 'registrar' | 'snapshots' | 'tunnel'
+> &
+  Partial<Pick<ReachableFacts, 'addresses' | 'sourceTowards'>>;
 
 /** A host during preflight. */
 export interface InspectedHost {
@@ -101,7 +103,9 @@ export interface HealthCheck {
     listed: readonly Docker.ContainerInfo[],
     connection: HostConnection,
   ): string | Promise<string>;
-  problems(
+  /** Reads the state of a host's tunnel, whatever the state of its agent. */
+  tunnel?(topology: Topology, connection: HostConnection): Promise<TunnelState>;
+  problems?(
     topology: Topology,
     node: NodeLocation,
     connection: HostConnection,

@@ -9,6 +9,7 @@ import { dnsMain } from '../capabilities/dns/index.js';
 import { portGuardMain } from '../capabilities/port-guard/index.js';
 import { registrarMain } from '../capabilities/registrar/index.js';
 import { scheduledSnapshotsMain } from '../capabilities/scheduled-snapshots/index.js';
+import { tunnelMain } from '../capabilities/tunnel/index.js';
 import type { StepHandlers } from './apply/context.js';
 
 const PARTS = {
@@ -17,6 +18,7 @@ const PARTS = {
   'scheduled-snapshots': scheduledSnapshotsMain,
   registrar: registrarMain,
   applications: applicationsMain,
+  tunnel: tunnelMain,
 };
 
 export const MAIN_PARTS: Parts<MainPart> = PARTS;

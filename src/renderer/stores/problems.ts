@@ -45,6 +45,7 @@ function expectedAfter(applied: Topology, edited: Topology): LiveProblemCode[] {
     ...(envFiles(applied) === envFiles(edited) ? [] : (['env-file-outdated'] as const)),
     ...(applied.registerContainers === undefined ? (['registrar-down'] as const) : []),
     ...(applied.dns?.resolver === true ? [] : (['resolver-down'] as const)),
+    ...(applied.tunnel ? [] : (['tunnel-down'] as const)),
     ...(applied.api === edited.api ? [] : (['port-open'] as const)),
     ...(applied.secure.acl === edited.secure.acl ? [] : (['token-rejected'] as const)),
   ];

@@ -7,6 +7,7 @@ import { dnsDesired } from '../capabilities/dns/desired/index.js';
 import { portGuardDesired } from '../capabilities/port-guard/desired/index.js';
 import { registrarDesired } from '../capabilities/registrar/desired/index.js';
 import { scheduledSnapshotsDesired } from '../capabilities/scheduled-snapshots/desired/index.js';
+import { tunnelDesired } from '../capabilities/tunnel/desired/index.js';
 
 export const DESIRED_PARTS: Parts<DesiredPart> = {
   'port-guard': portGuardDesired,
@@ -14,4 +15,5 @@ export const DESIRED_PARTS: Parts<DesiredPart> = {
   'scheduled-snapshots': scheduledSnapshotsDesired,
   registrar: registrarDesired,
   applications: applicationsDesired,
+  tunnel: tunnelDesired,
 };

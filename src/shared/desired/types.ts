@@ -5,6 +5,7 @@ import type { KeptSettings } from '../topology/kept-security.js';
 import type { Opening, PrivateEntry } from '../topology/private-ports.js';
 import type { HostRuntime } from '../topology/runtime.js';
 import type { SecurePart } from '../topology/secure-parts.js';
+import type { TunnelSettings } from '../topology/tunnel.js';
 import type { FirewallMode, Role } from '../topology/types.js';
 import type { FileSettings } from './file-settings.js';
 import type { DesiredLabeledPorts, LabeledRules } from './labeled-ports.js';
@@ -191,6 +192,12 @@ export interface DesiredSnapshots {
   readonly files: readonly DesiredFile[];
 }
 
+/** The tunnel, which is the same for all hosts. */
+export interface DesiredTunnel extends TunnelSettings {
+  /** The hosts that have a node. */
+  readonly ends: readonly { readonly host: string; readonly address: string; readonly endpoint: string }[];
+}
+
 export interface DesiredNode {
   readonly clusterId: string;
   readonly clusterName: string;
@@ -239,6 +246,8 @@ export interface DesiredNode {
   readonly labeledPorts?: DesiredLabeledPorts;
   /** The document's list, which also applies to a host that has lost its registrar. */
   readonly publicPorts?: readonly string[];
+  /** Present if the document has one; `advertise` is then the host's address in it. */
+  readonly tunnel?: DesiredTunnel;
   readonly firewall: DesiredFirewall;
 }
 

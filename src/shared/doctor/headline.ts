@@ -74,6 +74,9 @@ function errorHeadline({ code, problems: [first] }: ProblemRow, { machineOf }: H
     case 'resolver-silent':
     case 'resolver-upstream':
       return msg`A DNS resolver is not working`;
+    case 'tunnel-down':
+    case 'tunnel-silent':
+      return msg`The tunnel between the hosts is broken`;
     case 'container-dns-broken':
       return msg`Containers cannot resolve names`;
     case 'checks-unsynced':

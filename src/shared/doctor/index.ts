@@ -28,6 +28,7 @@ import { RULES } from './rules/index.js';
 import { withoutEffectsOfLoss } from './rules/live.js';
 import { missingEntries, toPrune, withCausesOfOthers } from './rules/mutes.js';
 import { mutesOf, withVerdicts } from './rules/names.js';
+import { withoutMisreadings } from './rules/tunnel.js';
 import { withRunChecks } from './run-checks.js';
 import type { Finding, InspectedEvidence, Note } from './types.js';
 
@@ -88,7 +89,7 @@ export function evaluate(evidence: InspectedEvidence, mutes: readonly Mute[] = [
   const { start, notes, remarks, verdicts, mutedNodes, pruned } = caseOf({ ...evidence, mutes });
   const rules = RULES.flatMap((declared) => declared.rules);
   const ruled = withCausesOfOthers(start, rules, mutedNodes);
-  const c = withVerdicts(withoutEffectsOfLoss(ruled), verdicts);
+  const c = withVerdicts(withoutMisreadings(withoutEffectsOfLoss(ruled)), verdicts);
   const ofMutes = toPrune(ruled, pruned).map(
     ({ code, datacenter, message, prune = [], mutes: offered, hint }): Cause => ({
       code: code === 'mute-unused' ? code : 'mute-outdated',

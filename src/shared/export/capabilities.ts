@@ -8,6 +8,7 @@ import { dnsExport } from '../capabilities/dns/export/index.js';
 import { portGuardExport } from '../capabilities/port-guard/export/index.js';
 import { registrarExport } from '../capabilities/registrar/export/index.js';
 import { scheduledSnapshotsExport } from '../capabilities/scheduled-snapshots/export/index.js';
+import { tunnelExport } from '../capabilities/tunnel/export/index.js';
 import type { DesiredNode } from '../desired/types.js';
 import type { ExportInput } from './nodes.js';
 import type { ExportedFile } from './types.js';
@@ -18,6 +19,7 @@ export const EXPORT_PARTS: Parts<ExportPart> = {
   'scheduled-snapshots': scheduledSnapshotsExport,
   registrar: registrarExport,
   applications: applicationsExport,
+  tunnel: tunnelExport,
 };
 
 export const capabilityFiles = (node: DesiredNode): ExportedFile[] =>

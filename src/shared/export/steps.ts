@@ -1,9 +1,11 @@
 /** How to use an export, in the user's language. Its READMEs have the details. */
+
 import { type Message, msg } from '../text/index.js';
 import { playbookCommand } from './ansible/index.js';
 import { type ExportInput, firstToStart } from './nodes.js';
 import { CLUSTER_FOLDER, SECRETS_FOLDER } from './secret-names.js';
 import { CLUSTER_SECRETS, HOST_SECRETS, setupCommands } from './setup/readme.js';
+import { TUNNEL_STEPS } from './tunnel-steps.js';
 
 export interface ExportStep {
   readonly title: Message;
@@ -13,6 +15,8 @@ export interface ExportStep {
 const COPY: ExportStep = {
   title: msg`Save the files, and copy each host’s directory to that host. Run all commands there as root.`,
 };
+
+const tunnelSteps = ({ topology }: ExportInput): ExportStep[] => (topology.tunnel ? TUNNEL_STEPS : []);
 
 function setupSteps(input: ExportInput): ExportStep[] {
   const { start, cluster, join, finish } = setupCommands(input);
@@ -27,6 +31,7 @@ function setupSteps(input: ExportInput): ExportStep[] {
       : msg`On one host at a time, check that the agent sees a leader.`;
   return [
     COPY,
+    ...tunnelSteps(input),
     ...(secret === undefined ? [] : [{ title: secrets }]),
     ...(firewall === 'open'
       ? []
@@ -60,6 +65,7 @@ export function stepsOf(input: ExportInput): ExportStep[] {
   const first = [...firstToStart(input.topology)];
   return [
     COPY,
+    ...tunnelSteps(input),
     ...(first.length === 0 ? [] : [{ title: msg`Begin with ${first}, because the others join it.` }]),
     { title: msg`On every host, follow its README to open the firewall and start the agent.` },
   ];

@@ -51,6 +51,7 @@ export function isPendingChange(liveState: LiveState, edits: Edits): (problem: L
       case 'container-not-running':
         return isNew(node);
       case 'resolver-down':
+      case 'tunnel-down':
       case 'registrar-down':
       case 'registrar-lagging':
       case 'env-file-outdated':

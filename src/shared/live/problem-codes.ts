@@ -51,6 +51,8 @@ const DECLARED = {
   'servers-disagree': { severity: 'error', is: ['cause'] },
   'host-unreachable': { severity: 'error', is: ['host-down', 'silence', 'cause', 'beside-data'] },
   'docker-unavailable': { severity: 'error', is: ['host-down', 'cause', 'beside-data'] },
+  'tunnel-down': { severity: 'error', is: ['cause', 'beside-data'] },
+  'tunnel-silent': { severity: 'error', is: ['cause', 'beside-data'] },
   'container-not-running': { severity: 'error', is: ['agent-down', 'symptom'], follows: ['agent'] },
   'node-failed': { severity: 'error', is: ['agent-down', 'symptom'], follows: ['agent'] },
   'node-left': { severity: 'error', is: ['agent-down', 'symptom'], follows: ['agent'] },

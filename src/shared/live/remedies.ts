@@ -217,6 +217,8 @@ export const REMEDIES: Readonly<Record<LiveProblemCode, Rule>> = {
   'registrar-down': suggestedOrPlan,
   'registrar-lagging': () => [{ kind: 'page', page: 'services' }, PLAN],
   'resolver-down': suggestedOrPlan,
+  'tunnel-down': suggestedOrPlan,
+  'tunnel-silent': suggestedOrPlan,
   'containers-blocked': (problem) => [PLAN, place(problem)],
   'forwarding-blocked': (problem) => [place(problem)],
   'network-overlap': (problem) => [place(problem)],

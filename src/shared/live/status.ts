@@ -2,6 +2,7 @@
 
 import { visibleIn } from '../reading.js';
 import type { Message } from '../text/index.js';
+import type { Encryption } from './encryption.js';
 import { type DatacenterEvidence, PENDING } from './evidence.js';
 import type { ExpectedState } from './expected/types.js';
 import { maintenanceOf } from './maintenance.js';
@@ -75,6 +76,8 @@ export interface ClusterStatus {
   /** Intentional conditions (maintenance), and checks that could not be run. */
   readonly notes: readonly LiveProblem[];
   readonly asOf: string;
+  /** Which traffic between the hosts is encrypted; absent for a lone host, and if that is unknown. */
+  readonly encrypted?: Encryption;
   /** Absent if the cluster has no secrets, or their store is locked. */
   readonly kit?: KitState;
   /** Only for a cluster that is connected by address. */

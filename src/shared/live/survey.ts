@@ -326,6 +326,15 @@ const publicService = z.object({
 });
 export type PublicService = z.output<typeof publicService>;
 
+const tunnelState = z.object({
+  state: z.enum(['running', 'stopped']),
+  /** The hosts from which nothing arrives. */
+  silent: list(name, 1000),
+  port: number,
+});
+
+export type TunnelState = z.infer<typeof tunnelState>;
+
 const host = z.object({
   host: name,
   /** The document gives the host a timer that saves daily snapshots. */
@@ -347,6 +356,8 @@ const host = z.object({
   blocked: reading(
     list(z.object({ service: name, address: name, port: number, firewall: name, command: line }), 10_000),
   ).exactOptional(),
+  /** Only for a node's host, if the document has a tunnel. */
+  tunnel: reading(tunnelState).exactOptional(),
   /** What drops the traffic of the host's containers; absent if nothing does. */
   forwardFilter: reading(z.enum(FORWARD_FILTERS)).exactOptional(),
   /** The Docker networks that cover other members; absent if none does. */

@@ -7,6 +7,7 @@ import { dnsPlan } from '../capabilities/dns/plan/index.js';
 import { portGuardPlan } from '../capabilities/port-guard/plan/index.js';
 import { registrarPlan } from '../capabilities/registrar/plan/index.js';
 import { scheduledSnapshotsPlan } from '../capabilities/scheduled-snapshots/plan/index.js';
+import { tunnelPlan } from '../capabilities/tunnel/plan/index.js';
 
 export const PLAN_PARTS: Parts<PlanPart> = {
   'port-guard': portGuardPlan,
@@ -14,4 +15,5 @@ export const PLAN_PARTS: Parts<PlanPart> = {
   'scheduled-snapshots': scheduledSnapshotsPlan,
   registrar: registrarPlan,
   applications: applicationsPlan,
+  tunnel: tunnelPlan,
 };

@@ -207,6 +207,7 @@ const CERTAIN_WITHOUT_SECRETS: ReadonlySet<StepKind> = new Set<StepKind>([
   'firewall-open',
   'firewall-close',
   'api-guard',
+  'tunnel-up',
 ]);
 
 /** Returns the names of the options that differ between two commands; never their values, which may include a key. */
@@ -260,6 +261,7 @@ function differenceOf(step: Step, plan: Plan, facts: Facts): Omit<Found, 'host'>
     case 'firewall-close':
       return { cause: 'firewall', what: msg`${action.firewall} still has: ${action.rules}` };
     case 'api-guard':
+    case 'tunnel-up':
     case 'firewall-enable':
     case 'firewall-disable':
       return { cause: 'firewall', what: msg`${step.before}` };

@@ -19,6 +19,7 @@ import type { ApplicationFacts } from './capability-data/applications.js';
 import type { DnsFacts } from './capability-data/dns.js';
 import type { ContainerApiFacts } from './capability-data/port-guard.js';
 import type { RegistrarFacts } from './capability-data/registrar.js';
+import type { TunnelFacts } from './capability-data/tunnel.js';
 import type { FirewallKind, HostState, PastRun } from './host-state.js';
 import type { Lineage, RevisionMark } from './lineage/types.js';
 import type { ObstacleFacts } from './obstacle-facts.js';
@@ -312,6 +313,8 @@ export interface ReachableFacts extends ObstacleFacts {
   readonly applications?: ApplicationFacts;
   /** Absent if the host has no registrar and needs none. */
   readonly registrar?: RegistrarFacts;
+  /** Absent if the host has no tunnel and needs none. */
+  readonly tunnel?: TunnelFacts;
 }
 
 export interface MemberFacts {

@@ -5,6 +5,7 @@ import type { AdoptionIssueCode } from './adopted/types.js';
 import type { ApplicationIssueCode } from './capability-data/applications.js';
 import type { PortGuardIssueCode } from './capability-data/port-guard.js';
 import type { RegistrarIssueCode } from './capability-data/registrar.js';
+import type { TunnelIssueCode } from './capability-data/tunnel.js';
 import type { EffectIssueCode } from './continuity/codes.js';
 import type { DockerInstallIssueCode } from './operation-data/install-docker.js';
 import type { RestartIssueCode } from './operation-data/restart.js';
@@ -218,6 +219,7 @@ export type IssueCode =
   | 'token-waits'
   | 'tolerance-falls'
   | 'too-old'
+  | TunnelIssueCode
   | 'unknown-token'
   | 'unsupported-upgrade'
   | 'upgrade'

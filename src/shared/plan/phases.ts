@@ -375,6 +375,7 @@ export const APPLY = {
   repeatFailedChecks,
   ...capability('port-guard'),
   settleBootstrapFlags: phase(settleBootstrapFlags),
+  ...capability('tunnel'),
   replaceCa,
   checkReplacement: phase(addExposureCheck),
   moveWorkdirs,

@@ -220,7 +220,7 @@ export function rehearsalTopology(topology: Topology, facts: Facts, plan: Plan):
 }
 
 /** Steps that depend on the hosts rather than the cluster. */
-const OF_HOSTS = /^(firewall-|image-|docker-chains|directory)/;
+const OF_HOSTS = /^(firewall-|tunnel-|image-|docker-chains|directory)/;
 
 /** Returns the changes of a plan on these hosts that another plan does not make. */
 export function unrehearsedSteps(plan: Plan, other: Plan, hosts: readonly string[]): readonly Step[] {

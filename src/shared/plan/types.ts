@@ -12,6 +12,7 @@ import type { ApplicationAction } from './capability-data/applications.js';
 import type { EngineAction, ResolverAction } from './capability-data/dns.js';
 import type { PortGuardAction } from './capability-data/port-guard.js';
 import type { RegistrarAction } from './capability-data/registrar.js';
+import type { TunnelAction } from './capability-data/tunnel.js';
 import type { AddressChange, AddressCheckAction } from './cluster/address-types.js';
 import type { BaselineAction } from './continuity/baseline-types.js';
 import type { HostState, InForce } from './facts.js';
@@ -354,6 +355,7 @@ export type StepAction =
   | { readonly kind: 'dns-check'; readonly address: string; readonly port: number; readonly name: string }
   | ResolverAction
   | RegistrarAction
+  | TunnelAction
   | { readonly kind: 'adopt'; readonly id: string; readonly name: string }
   | { readonly kind: 'record'; readonly statePath: string; readonly state: RecordedState }
   | {

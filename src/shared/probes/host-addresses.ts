@@ -1,4 +1,5 @@
 /** The addresses at which other machines reach a host. They include claims of the document, so they never decide who is admitted. Pure. */
+import { outsideAddress } from '../topology/tunnel.js';
 import type { Host } from '../topology/types.js';
 import {
   canonicalAddress,
@@ -31,7 +32,7 @@ function isSshAddressOwn(host: Host, { listeners }: Seen, hosts: readonly Host[]
  */
 export function addressesOfHost(host: Host, seen: Seen, hosts: readonly Host[]): string[] {
   const onInterfaces = seen.addresses.filter((one) => !isGuestInterface(one.interface));
-  const translated = [host.advertise, ...(isSshAddressOwn(host, seen, hosts) ? [host.address] : [])];
+  const translated = [outsideAddress(host), ...(isSshAddressOwn(host, seen, hosts) ? [host.address] : [])];
   const all = [...onInterfaces.map(({ address }) => address), ...translated.filter(isPublicAddress)];
   return [...new Set(all.map(canonicalAddress))];
 }

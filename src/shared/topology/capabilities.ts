@@ -7,6 +7,7 @@ import { dnsDocument } from '../capabilities/dns/document/index.js';
 import { portGuardDocument } from '../capabilities/port-guard/document/index.js';
 import { registrarDocument } from '../capabilities/registrar/document/index.js';
 import { scheduledSnapshotsDocument } from '../capabilities/scheduled-snapshots/document/index.js';
+import { tunnelDocument } from '../capabilities/tunnel/document/index.js';
 
 export const DOCUMENT_PARTS: Parts<DocumentPart> = {
   'port-guard': portGuardDocument,
@@ -14,4 +15,5 @@ export const DOCUMENT_PARTS: Parts<DocumentPart> = {
   'scheduled-snapshots': scheduledSnapshotsDocument,
   registrar: registrarDocument,
   applications: applicationsDocument,
+  tunnel: tunnelDocument,
 };

@@ -31,6 +31,7 @@ import { SETTINGS } from './settings.js';
 import { inheritedSsh } from './shared-ssh.js';
 import { readSource, type Source } from './source.js';
 import { show } from './text.js';
+import { advertisedBy, type TunnelSettings, tunnelOf } from './tunnel.js';
 import type { Finding, Host, ReadResult, SshSettings, Topology } from './types.js';
 import { withTypingCauses } from './typing-slips.js';
 
@@ -69,12 +70,18 @@ export function defaultAdvertise(address: string): string {
   return isIpAddress(address) ? address : '';
 }
 
-function hostFrom(written: WrittenHost, shared: WrittenDocument['ssh']): Host {
+function hostFrom(
+  written: WrittenHost,
+  shared: WrittenDocument['ssh'],
+  tunnel: TunnelSettings | undefined,
+): Host {
   const { name, address, advertiseWan, httpApi, token, unmanaged, listen, runtime } = written;
+  const outside = written.advertise ?? defaultAdvertise(address);
+  const ofTunnel = defined({ address: written.tunnelAddress, endpoint: written.tunnelEndpoint });
   return {
     name,
     address,
-    advertise: written.advertise ?? defaultAdvertise(address),
+    ...advertisedBy({ outside, ...ofTunnel }, tunnel),
     ...defined({ advertiseWan, httpApi, token, unmanaged, listen, runtime }),
     ssh: sshSettings(inheritedSsh(shared, written)),
   };
@@ -82,10 +89,11 @@ function hostFrom(written: WrittenHost, shared: WrittenDocument['ssh']): Host {
 
 function topologyFrom(written: WrittenDocument): Topology {
   const withoutBodies = omitsBodies(written);
+  const settings = readSettings(SETTINGS, withDefaults(written));
   return {
     version: written.raftyard,
     id: written.id.toLowerCase(),
-    ...readSettings(SETTINGS, withDefaults(written)),
+    ...settings,
     ...omittedParts(written),
     datacenters: written.datacenters.map((datacenter) => ({
       name: datacenter.name,
@@ -100,7 +108,7 @@ function topologyFrom(written: WrittenDocument): Topology {
         ...servicesFrom(node.services, withoutBodies),
       })),
     })),
-    hosts: written.hosts.map((host) => hostFrom(host, written.ssh)),
+    hosts: written.hosts.map((host) => hostFrom(host, written.ssh, tunnelOf(settings))),
   };
 }
 

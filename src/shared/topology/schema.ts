@@ -22,6 +22,7 @@ import { shapeOf } from './setting-kinds.js';
 import { SETTINGS } from './settings.js';
 import { didYouMean, show, tooMany } from './text.js';
 import { secret, text } from './text-shape.js';
+import { tunnelEndpoint, tunnelOptions } from './tunnel.js';
 import { unmanagedAgent } from './unmanaged.js';
 
 const ssh = z.strictObject({
@@ -77,6 +78,14 @@ const host = z.strictObject({
   advertiseWan: text(rule.advertiseAddress)
     .optional()
     .describe('IP address at which servers of other datacenters reach this host. Defaults to `advertise`.'),
+  tunnelEndpoint: text(tunnelEndpoint)
+    .optional()
+    .describe(
+      "IP address and UDP port at which the other hosts reach this host's tunnel. Defaults to `advertise` and the tunnel's port.",
+    ),
+  tunnelAddress: text(rule.advertiseAddress)
+    .optional()
+    .describe("This host's address in the tunnel. By default, Raftyard derives it from `advertise`."),
   httpApi: text(rule.httpApi)
     .optional()
     .meta({ description: "Address of an imported agent's HTTP API.", default: '127.0.0.1:8500' }),
@@ -189,6 +198,7 @@ export function knownKeys(path: Path): readonly string[] {
     'applications/#/keys': applicationKeys.shape,
     registerContainers: registrarOptions.shape,
     secure: secureParts.shape,
+    tunnel: tunnelOptions.shape,
     'datacenters/#': datacenter.shape,
     'datacenters/#/nodes/#': node.shape,
     'datacenters/#/nodes/#/services/#': service.shape,

@@ -13,6 +13,7 @@ import { omitsBodies, writeServices } from './services-shape.js';
 import { type Settings, writeSettings } from './setting-kinds.js';
 import { SETTINGS } from './settings.js';
 import { PARSE_OPTIONS } from './source.js';
+import { outsideAddress } from './tunnel.js';
 import type { Host, Node, SshSettings, Topology } from './types.js';
 
 const HEADER = ' A Consul cluster on Docker hosts. Check it with: raftyard validate FILE';
@@ -72,9 +73,11 @@ export function writeHost(host: Host): Record<string, unknown> {
   return {
     name: host.name,
     address: host.address,
-    ...unless(host.advertise === defaultAdvertise(host.address), 'advertise', host.advertise),
+    ...unless(outsideAddress(host) === defaultAdvertise(host.address), 'advertise', outsideAddress(host)),
     ...defined({
       advertiseWan: host.advertiseWan,
+      tunnelEndpoint: host.tunnel?.endpoint,
+      tunnelAddress: host.tunnel?.address,
       httpApi: host.httpApi,
       token: host.token,
       listen: host.listen,

@@ -38,6 +38,7 @@ import {
 import { autopilotSetting, dnsSetting } from './settings-groups.js';
 import { networksSetting } from './settings-networks.js';
 import { text } from './text-shape.js';
+import { tunnelSetting } from './tunnel.js';
 
 const hasAcl = (document: Fields): boolean => secureOf(document).acl;
 
@@ -192,6 +193,7 @@ export const SETTINGS = {
     description:
       "What Raftyard does with each host's firewall: open Consul's ports to the cluster's other hosts (`open`), stop the firewall (`disable`), or leave it unchanged (`leave`).",
   }),
+  tunnel: tunnelSetting,
   networks: networksSetting,
   privatePorts: privatePortsSetting,
   publicPorts: publicPortsSetting,

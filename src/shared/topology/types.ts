@@ -10,6 +10,7 @@ import type { HostRuntime } from './runtime.js';
 import type { SecurePart } from './secure-parts.js';
 import type { Values } from './setting-kinds.js';
 import type { SETTINGS } from './settings.js';
+import type { HostTunnel } from './tunnel.js';
 import type { UnmanagedAgent } from './unmanaged.js';
 
 export type { Finding } from './report.js';
@@ -93,8 +94,10 @@ export interface Host {
   readonly name: string;
   /** Address for SSH: IP address or DNS name. */
   readonly address: string;
-  /** The IP address that Consul advertises; defaults to `address` if that is an IP address. */
+  /** The IP address that Consul advertises; defaults to `address` if that is an IP address. With a tunnel, the host's address in it. */
   readonly advertise: string;
+  /** Present if the document has a tunnel, or the host has keys for one. */
+  readonly tunnel?: HostTunnel;
   /** The IP address advertised to servers of other datacenters; absent if it is the same as `advertise`. */
   readonly advertiseWan?: string;
   /** Where the HTTP API of an adopted agent answers, `192.0.2.11:8500`; absent: port 8500 of the loopback, as Raftyard sets it up. */

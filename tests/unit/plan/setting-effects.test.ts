@@ -31,6 +31,7 @@ const VALUES: Record<Exclude<Key, 'dns' | 'autopilot' | 'installDocker'>, readon
   bootstrap: ['robust', 'classic'],
   api: ['loopback', 'exposed', 'containers'],
   firewall: ['open', 'disable', 'leave'],
+  tunnel: [undefined, true],
   networks: [undefined, ['192.0.2.0/24']],
   privatePorts: [undefined, ['consul'], ['consul', 5432, '6000-6099']],
   publicPorts: [undefined, [], [8080, '7000-7099']],

@@ -5,6 +5,7 @@ import type { LocalAddressFacts } from '../../../shared/plan/capability-data/por
 import { formerAddress, hasAddress } from '../../../shared/plan/cluster/addresses.js';
 import { existingContainer } from '../../../shared/plan/host/compare.js';
 import { isPublicAddress } from '../../../shared/probes/host-addresses.js';
+import { isKnownAs, outsideAddress } from '../../../shared/topology/tunnel.js';
 import { defined } from '../../../shared/values/defined.js';
 import { canonicalAddress, isIpAddress, isLoopback, sameAddress } from '../../../shared/values/index.js';
 import type { Sections } from '../../host/script-sections.js';
@@ -26,15 +27,18 @@ fi
 
 /** Returns the advertise address, and the one that the agent has until it moves, unless an interface or another host has them. */
 export function addressesBehindNat({ connection, topology, node, facts }: InspectedHost) {
-  const { name, advertise } = connection.host;
+  const { name } = connection.host;
+  // With a tunnel, callers that have this address fixed still need it.
+  const advertise = outsideAddress(connection.host);
   const isBehindNat = (address: string): boolean =>
     isIpAddress(address) &&
     !isLoopback(address) &&
     !hasAddress(facts, address) &&
-    !topology.hosts.some((other) => other.name !== name && sameAddress(other.advertise, address));
+    !topology.hosts.some((other) => other.name !== name && isKnownAs(other, address));
   // Without systemd, a reboot would lose the route, and with it every check.
   if (node === undefined || !facts.systemd || facts.addresses.length === 0) return {};
-  const former = formerAddress(node, existingContainer(node, facts));
+  const moved = formerAddress(node, existingContainer(node, facts));
+  const former = sameAddress(moved ?? '', advertise) ? undefined : moved;
   return defined({
     wanted: isBehindNat(advertise) ? canonicalAddress(advertise) : undefined,
     // A private one has more likely been lost.

@@ -128,6 +128,8 @@ const advertisedIn = oncePer(
 
 /** Returns the addresses that Docker gives to packets for the other members, apart from those that the host's own packets have. */
 function containerSourcesOf({ topology, output }: InspectedHost): string[] {
+  // The tunnel has one address, and its routes may not exist yet.
+  if (topology.tunnel) return [];
   const routes = output.get('route') ?? [];
   const members = advertisedIn(topology);
   const sourceOn = containerSourceOn(output);

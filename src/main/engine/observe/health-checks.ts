@@ -11,7 +11,13 @@ import { aliveIn, type Round } from './round.js';
 
 export type HealthReadings = Pick<
   HostSurvey,
-  'capabilities' | 'standalone' | 'uninspected' | 'failedContainers' | 'startedInstances' | 'crashedWorkers'
+  | 'capabilities'
+  | 'standalone'
+  | 'uninspected'
+  | 'failedContainers'
+  | 'startedInstances'
+  | 'crashedWorkers'
+  | 'tunnel'
 >;
 
 export const healthChecksOf = (topology: Topology): HealthCheck[] =>
@@ -43,17 +49,28 @@ export async function readFailedContainers(
 export async function runHealthChecks(round: Round, place: NodeLocation): Promise<HealthReadings> {
   const { observer, signal, ready } = round;
   const { topology } = observer.access;
-  const checks = healthChecksOf(topology);
+  const checks = healthChecksOf(topology).filter(({ problems }) => problems);
+  const [readTunnel] = healthChecksOf(topology).flatMap(({ tunnel }) => tunnel ?? []);
   const run = ({ problems }: HealthCheck) =>
-    observer.on(place.host, signal, (connection) => problems(topology, place, connection, observer.access));
+    observer.on(
+      place.host,
+      signal,
+      async (connection) => (await problems?.(topology, place, connection, observer.access)) ?? [],
+    );
   const runWithAgent = async (check: HealthCheck) => {
     await ready;
     return aliveIn(observer.datacenter(place.datacenter))?.has(place.name) ? await run(check) : AGENT_DOWN;
   };
-  const [capabilities, standalone, ofContainers] = await Promise.all([
+  const [capabilities, standalone, ofContainers, tunnel] = await Promise.all([
     Promise.all(checks.filter((one) => !one.standalone).map(runWithAgent)),
     Promise.all(checks.filter((one) => one.standalone).map(run)),
     readFailedContainers(round, place),
+    readTunnel && observer.on(place.host, signal, (connection) => readTunnel(topology, connection)),
   ]);
-  return { capabilities, ...(standalone.length > 0 && { standalone }), ...ofContainers };
+  return {
+    capabilities,
+    ...(standalone.length > 0 && { standalone }),
+    ...ofContainers,
+    ...(tunnel && { tunnel }),
+  };
 }

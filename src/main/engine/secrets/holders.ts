@@ -2,11 +2,13 @@
  * Tracks which hosts have a cluster's secrets. A cluster ID is not evidence, since it is on containers and in every copy of the document.
  * Recipients are therefore recorded next to the secrets, by host key and advertised address.
  */
+
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
 import { CLUSTER_LABEL, secretDirectory } from '../../../shared/desired/index.js';
 import type { NewHolder } from '../../../shared/plan/index.js';
 import { placedHosts } from '../../../shared/topology/index.js';
+import { outsideAddress } from '../../../shared/topology/tunnel.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import type { HostConnection } from '../../host/types.js';
 import { sha256 } from '../../lib/sha256.js';
@@ -31,7 +33,7 @@ while read -r one; do printf '%s%s' "$2" "$one" | sha256sum; done`;
 export const holdersName = (cluster: string): string => `hosts/${cluster}`;
 
 const identityOf = ({ hostKey, host }: HostConnection): string =>
-  `${hostKey} ${host.advertise || host.address}`;
+  `${hostKey} ${outsideAddress(host) || host.address}`;
 
 /** Returns the secrets that are stored on hosts, without public certificates. */
 const secretsIn = (values: Values): string[] =>

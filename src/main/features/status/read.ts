@@ -1,3 +1,4 @@
+import { encryptionOf } from '../../../shared/live/encryption.js';
 import { buildLiveState } from '../../../shared/live/state.js';
 import { type ClusterStatus, statusOf } from '../../../shared/live/status.js';
 import type { Topology } from '../../../shared/topology/types.js';
@@ -15,5 +16,10 @@ export async function status(
     const evidence = await observe(openCluster(topology, context), { visitsSites });
     return { evidence, found: statusOf(buildLiveState(evidence, null, Date.now()), evidence.datacenters) };
   };
-  return (await readPastChange(read, ({ found }) => found.healthy || !waitsForChange, context.signal)).found;
+  const { found } = await readPastChange(read, (one) => one.found.healthy || !waitsForChange, context.signal);
+  const encrypted = encryptionOf(
+    topology,
+    found.datacenters.flatMap(({ nodes }) => nodes),
+  );
+  return { ...found, ...(encrypted && { encrypted }) };
 }

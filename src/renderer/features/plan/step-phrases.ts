@@ -142,6 +142,12 @@ const PHRASES: { readonly [Kind in StepKind]: readonly [Weight, Words<ActionOf<K
   'firewall-disable': ['always', msg`its firewall is turned off`],
   'firewall-enable': ['always', msg`its firewall is turned on`],
   'api-guard': ['part', ({ on }) => (on ? msg`its port rules change` : msg`its port rules are removed`)],
+  'tunnel-install': ['always', msg`WireGuard is installed`],
+  'tunnel-key': ['minor', msg`its tunnel gets a new key`],
+  'tunnel-up': ['part', ({ restart }) => (restart ? msg`its tunnel starts` : msg`its tunnel’s peers change`)],
+  'tunnel-rotate': ['always', msg`its tunnel gets a new key`],
+  'tunnel-remove': ['part', msg`its tunnel is removed`],
+  'tunnel-check': null,
 
   keyring: ['part', KEYRING],
   'keyring-repair': ['always', KEYRING],

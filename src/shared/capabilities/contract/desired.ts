@@ -44,6 +44,7 @@ export interface DesiredPart {
         | 'localAddress'
         | 'dns'
         | 'snapshots'
+        | 'tunnel'
       >)
     | null;
   /** Returns the addresses on which it needs the agent to listen. */

@@ -10,6 +10,7 @@ export const CAPABILITY_NAMES = [
   'scheduled-snapshots',
   'registrar',
   'applications',
+  'tunnel',
 ] as const;
 
 export type CapabilityName = (typeof CAPABILITY_NAMES)[number];

@@ -1,6 +1,6 @@
 /** The codes of faults of agents and servers. */
 import { keepCase, msg } from '../../text/index.js';
-import { entry, faultOrRisk } from './entry.js';
+import { APPLY, entry, faultOrRisk } from './entry.js';
 
 /** Why an agent does not run. */
 export const START_CODES = {
@@ -178,6 +178,11 @@ export const JOIN_CODES = {
     'Conflicting address for',
   ),
   /** Target: an address of its host that the others can reach, if one is known. */
+  'tunnel-down': entry(msg`A host’s tunnel is not running`, APPLY),
+  'tunnel-silent': entry(
+    msg`No traffic passes the tunnel`,
+    msg`Admit the tunnel’s UDP port in the security groups.`,
+  ),
   'advertise-unreachable': entry(
     msg`An agent advertises an address that the others cannot reach`,
     msg`Set advertise_addr to the host’s address in the cluster’s network, then restart it.`,

@@ -97,6 +97,8 @@ const REPAIRERS: Readonly<Partial<Record<FindingCode, Repairer>>> = {
   'node-differs': applyOr(),
   'registrar-down': applyOr(),
   'resolver-down': applyOr(),
+  'tunnel-down': applyOr(),
+  'tunnel-silent': applyOr(),
   'env-file-outdated': applyOr(),
   'port-open': applyOr(),
 };

@@ -13,7 +13,7 @@ import { CHECK_RULES } from './checks.js';
 import { flappingChecks } from './flapping.js';
 import { HOST_RULES } from './hosts.js';
 import { IDENTITY_RULES } from './identity.js';
-import { DOWN_RULES, FAILING_RULES, LOSS_RULES, SYNC_RULES } from './live.js';
+import { DOWN_RULES, FAILING_RULES, LOSS_RULES, SYNC_RULES, TUNNEL_RULES } from './live.js';
 import { LEFT_RULES, MEMBER_RULES, RENAME_RULES } from './members.js';
 import { MISSING_RULES } from './missing.js';
 import { JOIN_RULES, PORT_RULES, WAN_RULES } from './network.js';
@@ -37,6 +37,7 @@ const reading = (rules: readonly CauseRule[], ...reads: ReadingName[]): Declared
 /** Rules that compare state come before those that read logs. */
 export const RULES: readonly DeclaredRules[] = [
   reading(LOSS_RULES),
+  reading(TUNNEL_RULES),
   reading(LEFT_RULES, 'log', 'history'),
   reading(START_RULES, 'settings', 'log', 'data'),
   reading(LIMIT_RULES, 'settings', 'log', 'load'),

@@ -18,6 +18,7 @@ import {
   openProblems,
 } from './case.js';
 import { areDispensable, type Down, downAgents, downText, isCutOff } from './down.js';
+import { brokenTunnel } from './tunnel.js';
 
 const MAX_EVIDENCE = 3;
 
@@ -176,12 +177,14 @@ const failingChecks: CauseRule<LiveCase> = (c) => {
 };
 
 export const LOSS_RULES = [lostData];
+export const TUNNEL_RULES = [brokenTunnel];
 export const DOWN_RULES = [outages, failures];
 export const SYNC_RULES = [cannotSync];
 export const FAILING_RULES = [failingChecks];
 
 export const LIVE_RULES: readonly CauseRule<LiveCase>[] = [
   ...LOSS_RULES,
+  ...TUNNEL_RULES,
   ...DOWN_RULES,
   ...SYNC_RULES,
   ...FAILING_RULES,

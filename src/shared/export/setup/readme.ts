@@ -1,10 +1,12 @@
 /** The READMEs' sections on the set-up scripts. */
+
 import { imageReferences } from '../../desired/capability-images.js';
 import type { DesiredNode } from '../../desired/types.js';
 import type { ExportInput } from '../nodes.js';
 import { firewallSection, nodeTable } from '../readme.js';
 import { CLUSTER_FOLDER } from '../secret-names.js';
 import { code, plainText, shellBlock } from '../text.js';
+import { TUNNEL_SECTION } from '../tunnel-steps.js';
 import { CLUSTER_SCRIPT, SETUP_SCRIPT } from './scope.js';
 
 export const HOST_SECRETS = '/root/host-secrets';
@@ -42,6 +44,7 @@ function steps(input: ExportInput): string[] {
           `Copy each host’s directory of secrets to ${code(HOST_SECRETS)} on that host${secure.acl ? `, and ${code(CLUSTER_FOLDER)} to ${code(CLUSTER_SECRETS)} on ${server} only` : ''}. Delete these copies when you are done.`,
           `请把各主机的凭据目录复制为该主机上的 ${code(HOST_SECRETS)}${secure.acl ? `；${code(CLUSTER_FOLDER)} 只复制到 ${server}，路径为 ${code(CLUSTER_SECRETS)}` : ''}。完成后请删除这些副本。`,
         ]),
+    ...(first?.tunnel === undefined ? [] : TUNNEL_SECTION),
     '### 1. On every host (每台主机)',
     'Start the agent. If the cluster already runs, take one host at a time. 启动 agent；若集群已在运行，请逐台执行。',
     shellBlock([commands.start]),

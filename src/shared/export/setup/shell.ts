@@ -6,7 +6,7 @@ import { quote, SEARCH_PATH } from '../../shell/quote.js';
 import { portOf } from '../../topology/listen.js';
 import { apiOf } from '../nodes.js';
 
-const PUT_FUNCTION = `# put PATH MODE COMMAND…: makes the command's output the content of a file. Sets $changed if that differs.
+export const PUT_FUNCTION = `# put PATH MODE COMMAND…: makes the command's output the content of a file. Sets $changed if that differs.
 put() {
   put_path=$1 put_mode=$2
   shift 2

@@ -3,6 +3,7 @@
 import { equal } from '../../topology/compare.js';
 import { type Fields, fields, list } from '../../topology/lenient.js';
 import { writeHost } from '../../topology/serialise.js';
+import { outsideAddress } from '../../topology/tunnel.js';
 import type { Host, Topology } from '../../topology/types.js';
 import { defined } from '../../values/defined.js';
 import { byName, keysOf, nameOf } from './values.js';
@@ -11,7 +12,7 @@ import { byName, keysOf, nameOf } from './values.js';
 const MAX_MODELS = 50;
 
 const sshOf = (host: Host): Fields => fields(writeHost(host)['ssh']);
-const placeOf = (host: Host): string => host.advertise || host.address;
+const placeOf = (host: Host): string => outsideAddress(host) || host.address;
 
 export interface MergedHosts {
   /** As written under `hosts`, with all SSH settings that apply. */

@@ -7,6 +7,7 @@ import { writeHost } from '../../topology/serialise.js';
 import { omitsBodies, writeServices } from '../../topology/services-shape.js';
 import { writeSettings } from '../../topology/setting-kinds.js';
 import { SETTINGS } from '../../topology/settings.js';
+import { outsideAddress } from '../../topology/tunnel.js';
 import type { Node, Topology } from '../../topology/types.js';
 import { defined } from '../../values/defined.js';
 
@@ -92,7 +93,7 @@ export function clusterValues(
     hosts: topology.hosts.map((host) =>
       defined({
         ...writeHost(host),
-        address: host.advertise || host.address,
+        address: outsideAddress(host) || host.address,
         advertise: undefined,
         ssh: undefined,
       }),

@@ -33,6 +33,7 @@ import { nodesByHost, type Skipped } from './rule.js';
 import { SECURITY_RULES } from './security.js';
 import { SERVICE_RULES } from './services.js';
 import { SPLIT_RULES } from './split.js';
+import { TUNNEL_RULE } from './tunnel.js';
 
 const RULES = [
   LOST_DATA_RULE,
@@ -55,6 +56,7 @@ const RULES = [
   OWN_HOST_RULE,
   FORWARDING_RULE,
   OVERLAP_RULE,
+  TUNNEL_RULE,
   PUBLIC_SERVICES_RULE,
   ADOPTED_RULES,
   BACKUP_RULES,

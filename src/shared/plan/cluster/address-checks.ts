@@ -107,6 +107,8 @@ export function addAddressChecks(builder: PlanBuilder, draft: Draft): Pick<Draft
   const peersOf = peerFinder(draft, moves);
   const peers = new Map([...moves.keys()].map((work) => [work, new Set(peersOf(work))]));
   const closedOn = new Map(nodeWorkOf(draft).map((work) => [work.node.host, closedSources(work)]));
+  // Its failure names the cause better.
+  const tunnelTests = builder.steps.flatMap(({ id, action }) => (action.kind === 'tunnel-check' ? id : []));
   const tests = [...peers].flatMap(([work, others]) => {
     const { node, host } = work.node;
     // The test of a peer that moves too has the way to that peer.
@@ -130,9 +132,14 @@ export function addAddressChecks(builder: PlanBuilder, draft: Draft): Pick<Draft
         commands: [
           ...new Set(paths.map(({ address, gossip }) => commandLine(['nc', '-z', address, `${gossip}`]))),
         ],
-        needs: [work, ...others].flatMap((one) =>
-          builder.stepsOn(one.node.host).flatMap(({ id, action }) => (ADMITTING.has(action.kind) ? id : [])),
-        ),
+        needs: [
+          ...tunnelTests,
+          ...[work, ...others].flatMap((one) =>
+            builder
+              .stepsOn(one.node.host)
+              .flatMap(({ id, action }) => (ADMITTING.has(action.kind) ? id : [])),
+          ),
+        ],
       },
     );
   });

@@ -2,8 +2,8 @@
 
 import type { DesiredNode } from '../../desired/types.js';
 import { type Message, msg, nameList, suggest } from '../../text/index.js';
+import { isKnownAs } from '../../topology/tunnel.js';
 import type { Host } from '../../topology/types.js';
-import { sameAddress } from '../../values/index.js';
 import { hasAddress } from '../cluster/addresses.js';
 import type { Draft } from '../draft.js';
 import { hasUnusableDocker } from '../host/containers.js';
@@ -87,8 +87,7 @@ export function emptyStartBlocker(draft: Draft, own: readonly DesiredNode[], nam
       return found?.reachable === true && hasAddress(found, address);
     };
     // A server may have advertised another address of the same host.
-    const host =
-      topology.hosts.find(({ advertise }) => sameAddress(advertise, address)) ?? topology.hosts.find(hasIt);
+    const host = topology.hosts.find((one) => isKnownAs(one, address)) ?? topology.hosts.find(hasIt);
     if (host === undefined) return [address];
     return isEmptyHost(facts[host.name], topology.id) ? [] : [host.name];
   };

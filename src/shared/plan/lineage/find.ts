@@ -1,8 +1,8 @@
 /** Finds the lineage of a document's cluster, on its hosts or in this computer's records. */
 import { CLUSTER_LABEL } from '../../desired/labels.js';
 import { allNodes } from '../../topology/index.js';
+import { isKnownAs } from '../../topology/tunnel.js';
 import type { Topology } from '../../topology/types.js';
-import { sameAddress } from '../../values/index.js';
 import type { Facts, ReachableFacts } from '../facts.js';
 import type { KnownClusters, Lineage, ServerAddresses } from './types.js';
 
@@ -52,7 +52,7 @@ export function lineageOnHosts(topology: Topology, facts: Facts): Lineage | unde
 
 /** Returns whether the document lists the host of a recorded server. */
 export const sharesHost = (record: Pick<Lineage, 'servers'>, { hosts }: Pick<Topology, 'hosts'>): boolean =>
-  addressesIn(record).some((address) => hosts.some(({ advertise }) => sameAddress(advertise, address)));
+  addressesIn(record).some((address) => hosts.some((host) => isKnownAs(host, address)));
 
 /** Returns whether a record describes a deployed cluster with another name and no host in common: the document is a copy. */
 export const isAnotherCluster = (record: Pick<Lineage, 'name' | 'servers'>, topology: Topology): boolean =>

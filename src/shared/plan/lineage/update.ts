@@ -1,6 +1,7 @@
 /** Computes a lineage's record of servers as a run changes them. */
+
+import { isKnownAs } from '../../topology/tunnel.js';
 import type { Topology } from '../../topology/types.js';
-import { sameAddress } from '../../values/index.js';
 import type { ServerAddresses } from './types.js';
 
 type Servers = readonly ServerAddresses[];
@@ -21,7 +22,7 @@ export function withoutHosts(servers: Servers, hosts: Topology['hosts']): Server
   return servers
     .map(({ datacenter, addresses }) => ({
       datacenter,
-      addresses: addresses.filter((one) => !hosts.some(({ advertise }) => sameAddress(advertise, one))),
+      addresses: addresses.filter((one) => !hosts.some((host) => isKnownAs(host, one))),
     }))
     .filter(({ addresses }) => addresses.length > 0);
 }

@@ -7,6 +7,7 @@ import {
   healthyTitle,
   qualifiedHealth,
 } from '../../../../shared/live/application-health.js';
+import { encryptionText } from '../../../../shared/live/encryption.js';
 import { isHealthUnknown, type LiveProblem } from '../../../../shared/live/index.js';
 import { type FoldedProblem, foldedByCause } from '../../../../shared/live/names/fold.js';
 import { isLostHost } from '../../../../shared/live/problems.js';
@@ -110,6 +111,7 @@ export function statusLines(raw: ClusterStatus, style: Style, verbose = false): 
       lines.push(node !== undefined && GOOD.has(node.status) && !node.notWorking ? row : style('red', row));
     });
   }
+  if (raw.encrypted !== undefined) lines.push('', style('dim', encryptionText(raw.encrypted)));
   const list = (title: string, found: readonly FoldedProblem[]): void => {
     if (found.length > 0) lines.push('');
     for (const [first, ...others] of groupSimilar(found, causeOf)) {

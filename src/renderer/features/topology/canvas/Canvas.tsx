@@ -16,6 +16,7 @@ import {
   Ban,
   ChevronDown,
   ChevronRight,
+  Lock,
   Maximize,
   Minus,
   Plus,
@@ -58,6 +59,7 @@ import { Announcer, useAriaLabels } from './screen-reader.js';
 import { currentAreas, doc, useCanvas, useFollowDocument } from './state.js';
 import { useDetail } from './useDetail.js';
 import { editNode, selectedBy, useFlowNodes, useGraph } from './useFlow.js';
+import { useTunnel } from './useTunnel.js';
 import { rememberViewport, useCanvasView, viewportOf } from './viewport.js';
 
 // Defined outside of the component: new objects would make React Flow re-render everything.
@@ -338,6 +340,7 @@ function LinkEdge({ id, source, target, data }: EdgeProps<LinkEdgeType>) {
   const say = useSay();
   const a = boxOf(useInternalNode(source));
   const b = boxOf(useInternalNode(target));
+  const isEncrypted = useTunnel();
   if (a === null || b === null || data === undefined) return null;
   const { link } = data;
   const { path, label } = lineOf(link, a, b);
@@ -363,7 +366,7 @@ function LinkEdge({ id, source, target, data }: EdgeProps<LinkEdgeType>) {
           className={`${styles.link} ${styles[link.kind]} ${link.broken ? styles.broken : ''}`}
         />
       </g>
-      {text !== '' && (
+      {(text !== '' || isEncrypted) && (
         <EdgeLabelRenderer>
           <span
             className={styles.linkLabel}
@@ -371,6 +374,7 @@ function LinkEdge({ id, source, target, data }: EdgeProps<LinkEdgeType>) {
             data-broken={link.broken || undefined}
             style={style}
           >
+            {isEncrypted && <Lock size={10} aria-hidden />}
             {text}
           </span>
         </EdgeLabelRenderer>

@@ -1,5 +1,5 @@
 import { Tooltip } from '@mantine/core';
-import { Flag } from 'lucide-react';
+import { Flag, Lock } from 'lucide-react';
 import type { ReactNode } from 'react';
 import { type Message, msg } from '../../../../shared/text/index.js';
 import { useSay } from '../../../i18n/index.js';
@@ -8,6 +8,7 @@ import { useBootstrapHelp } from '../bootstrap-help.js';
 import { GLOSSARY } from '../inspector/glossary.js';
 import styles from '../topology.module.css';
 import type { LinkEdge } from './flow.js';
+import { useTunnel } from './useTunnel.js';
 
 /** The name and the explanation of each kind of link. */
 export const LINK_TERMS = {
@@ -22,6 +23,7 @@ export function Legend({ edges }: { readonly edges: readonly LinkEdge[] }) {
   const hasFlag = useDocument(({ shown }) =>
     shown.draft.datacenters.some(({ nodes }) => nodes.some(({ bootstrap }) => bootstrap)),
   );
+  const isEncrypted = useTunnel();
   const kinds = new Set(edges.flatMap(({ data }) => data?.link.kind ?? []));
   return (
     <div className={styles.legend} data-testid="legend">
@@ -32,6 +34,14 @@ export function Legend({ edges }: { readonly edges: readonly LinkEdge[] }) {
           </svg>
         </Entry>
       ))}
+      {isEncrypted && (
+        <Entry
+          title={msg`Encrypted tunnel`}
+          text={msg`The tunnel encrypts Consul’s traffic and that of the services.`}
+        >
+          <Lock size={12} aria-hidden />
+        </Entry>
+      )}
       {hasFlag && (
         <Entry title={msg`Bootstrap: where the agents first meet`} text={help}>
           <Flag size={12} fill="currentColor" aria-hidden />

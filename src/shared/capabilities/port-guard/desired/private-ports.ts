@@ -13,6 +13,7 @@ import {
   type PrivateEntry,
   portOfEntry,
 } from '../../../topology/private-ports.js';
+import { outsideAddress } from '../../../topology/tunnel.js';
 import type { Topology } from '../../../topology/types.js';
 import {
   CONSUL_ENTRY,
@@ -29,7 +30,10 @@ export const clusterOf = oncePer(
     const { networks = [] } = topology;
     const isInside = insideOf(networks);
     const hosts = allNodes(topology).map(({ host }) => host);
-    const addresses = hosts.flatMap((host) => [host.advertise, wanAddress(host)]).map(canonicalAddress);
+    // A caller with a fixed address bypasses the tunnel.
+    const addresses = hosts
+      .flatMap((host) => [host.advertise, wanAddress(host), outsideAddress(host)])
+      .map(canonicalAddress);
     const own = new Set([...addresses, ...hosts.map(({ address }) => canonicalAddress(address))]);
     return {
       outsiders: networks.map(withoutHostPrefix).filter((one) => !own.has(one)),
