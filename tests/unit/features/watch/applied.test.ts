@@ -1,9 +1,12 @@
 /** The version of a document by which `status`, `doctor` and `watch` judge its cluster. */
 import { randomUUID } from 'node:crypto';
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { asApplied, readAsApplied } from '../../../../src/main/engine/lineage/applied.js';
 import { LocalRecords } from '../../../../src/main/engine/lineage/local-records.js';
 import { recordIfMatching } from '../../../../src/main/engine/lineage/matching.js';
+import * as background from '../../../../src/main/features/watch/background.js';
+import { watchProblems } from '../../../../src/main/features/watch/operations.js';
+import type { ClusterOperations } from '../../../../src/main/operations/cluster.js';
 import { journalDirectory } from '../../../../src/main/store/paths.js';
 import { readTopology, serialiseTopology } from '../../../../src/shared/topology/index.js';
 import type { Topology } from '../../../../src/shared/topology/types.js';
@@ -66,4 +69,30 @@ it('is the document itself once the hosts show that another computer has applied
     return applied;
   });
   expect(judged).toBe(edited);
+});
+
+it('is followed by a running watch, which keeps what it has told', async () => {
+  const { topology, apply } = await deployed();
+  const edited = withoutThird(topology);
+  const watched: { hosts: number; alerts: unknown }[] = [];
+  const spy = vi
+    .spyOn(background, 'watchAlerts')
+    .mockImplementation(async ({ hosts }, { signal }, _, options) => {
+      watched.push({ hosts: hosts.length, alerts: options?.alerts });
+      await options?.readDocument?.();
+      expect(signal?.aborted).toBe(false);
+      await apply(2, serialiseTopology(edited));
+      await options?.readDocument?.();
+      throw new Error('ended');
+    });
+  onTestFinished(() => spy.mockRestore());
+  const ask = (_: Topology, work: (context: object) => unknown, context: object) => work(context);
+  const cluster = { ask } as unknown as ClusterOperations;
+  const readDocument = async () => edited;
+  const watch = watchProblems(cluster, topology, () => undefined, new AbortController().signal, {
+    readDocument,
+  });
+  await expect(watch).rejects.toThrow('ended');
+  expect(watched.map(({ hosts }) => hosts)).toEqual([3, 2]);
+  expect(watched[1]?.alerts).toBe(watched[0]?.alerts);
 });
