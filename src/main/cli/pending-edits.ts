@@ -1,7 +1,7 @@
 import { firstOf, msg, suggest } from '../../shared/text/index.js';
 import { pendingChanges } from '../../shared/topology/pending-changes.js';
 import type { Topology } from '../../shared/topology/types.js';
-import { asApplied } from '../engine/lineage/applied.js';
+import { asApplied } from '../engine/index.js';
 import type { App } from './app.js';
 
 /** Names the edits that a verdict leaves out. */

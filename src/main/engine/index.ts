@@ -1,6 +1,7 @@
 /** What the front ends use of the engine. They change clusters through `src/main/operations/cluster.ts`. */
 
 export { datacenterOf } from './access/ssh.js';
+export { asApplied } from './lineage/applied.js';
 export { preflight } from './preflight/index.js';
 export { refuseNewHolders, refuseOpenApi, refuseOtherName } from './runner/consent.js';
 export { requireTls } from './secrets/access.js';
