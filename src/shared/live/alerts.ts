@@ -218,7 +218,14 @@ export class Alerts {
     ];
     this.#differs = new Map(differing.map((key) => [key, this.#differs.get(key) ?? now]));
     const hasLasted = (key: string, ms: number): boolean => now - (this.#differs.get(key) ?? now) >= ms;
+    // A removed name and its checks are read apart, so they can vanish one reading after the other.
+    const goneServices = (key: string): string[] =>
+      (present.has(key) ? [] : (this.#reported.get(key) ?? []))
+        .filter((one) => isOfService(one) && names.answers(one) === false)
+        .map(serviceKey);
+    const gone = new Set(differing.filter((key) => hasLasted(key, SETTLED_MS)).flatMap(goneServices));
     const due = differing.filter((key) => {
+      if (goneServices(key).some((service) => gone.has(service))) return true;
       const current = present.get(key) ?? [];
       // A symptom is told together with its host, whichever was seen first.
       const awaited = current.flatMap(hostsOf).filter(isNew);

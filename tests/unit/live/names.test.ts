@@ -490,6 +490,22 @@ describe('a watcher', () => {
     return lines.join('; ');
   }
 
+  it.each([
+    ['instance', withReadings(FAILING, { instances: complete([]) })],
+    ['check', cluster(['unchecked'])],
+  ])('tells a removal once if its %s goes first', (_first, halfGone) => {
+    const [names, alerts] = [new NameMemory(), new Alerts()];
+    const ends = [UP, FAILING, FAILING, halfGone, EMPTY, EMPTY, EMPTY].flatMap((seen, index) => {
+      const now = 1e9 + index * 5000;
+      const { evidence } = names.next(seen, now);
+      const state = liveStateOf(evidence);
+      const known = { gone: [], answers: names.answers.bind(names) };
+      const alert = alerts.next(state, now, gapsOver(evidence, state.datacenters), known);
+      return alert?.withdrawn ? codesOf(alert.withdrawn) : [];
+    });
+    expect(ends).toEqual([BOTH]);
+  });
+
   it.each<[string, Parameters<typeof reportedAfter>[0], string]>([
     ['reports a repair', [FAILING, UP], `ended ${BOTH}`],
     ['keeps a reaped name down', [UP, FAILING, 60, EMPTY], 'notes name-down'],
