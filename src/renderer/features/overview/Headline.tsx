@@ -60,25 +60,27 @@ export function Headline({ state, unfinished }: { readonly state: Outline; reado
       <span className={styles.badge}>
         <Icon size={24} aria-hidden />
       </span>
-      <div>
+      <div className={styles.verdict}>
         <h1 data-testid="overview-health" data-names-site={namesSite || undefined}>
           {title}
         </h1>
         <p data-testid="overview-details">{facts.filter(Boolean).join(' · ')}</p>
       </div>
-      {!watching && <Connect />}
-      <ActionButton
-        label={EXPECT}
-        leftSection={<ListChecks size={16} aria-hidden />}
-        title={say(msg`Choose what must be up`)}
-        disabled={!isValid}
-        onClick={showExpect}
-        data-testid="expect"
-      />
-      <WatchButton />
-      <Diagnose
-        urgent={watching && lastKnown === null && (health.tone === 'bad' || health.tone === 'warn')}
-      />
+      <div className={styles.buttons}>
+        {!watching && <Connect />}
+        <ActionButton
+          label={EXPECT}
+          leftSection={<ListChecks size={16} aria-hidden />}
+          title={say(msg`Choose what must be up`)}
+          disabled={!isValid}
+          onClick={showExpect}
+          data-testid="expect"
+        />
+        <WatchButton />
+        <Diagnose
+          urgent={watching && lastKnown === null && (health.tone === 'bad' || health.tone === 'warn')}
+        />
+      </div>
     </header>
   );
 }

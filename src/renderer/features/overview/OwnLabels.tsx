@@ -28,8 +28,8 @@ export function OwnLabels({ container, topology }: OwnLabelsProps) {
       <p>
         {say(
           project === undefined || composeService === undefined
-            ? msg`To register ${name} on ${host}, create it again with these options and a published port:`
-            : msg`To register ${composeService} on ${host}, add these lines and a published port to it in the Compose project ${project}, and create it again:`,
+            ? msg`To register ${name} on ${host}, create it again with these options:`
+            : msg`To register ${composeService} on ${host}, add these lines to it in the Compose project ${project}, and create it again:`,
         )}
       </p>
       <Labels
@@ -37,6 +37,7 @@ export function OwnLabels({ container, topology }: OwnLabelsProps) {
         host={host}
         only={project === undefined ? 'run' : 'compose'}
       />
+      {ports.length === 0 && <p>{say(msg`Also publish its port, because its name leads to its host.`)}</p>}
       {closedPorts.length > 0 && (
         <p className="warn">
           {say(

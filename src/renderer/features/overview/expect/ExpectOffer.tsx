@@ -5,7 +5,6 @@ import { showExpect } from '../../../commands/expect.js';
 import { useSay } from '../../../i18n/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useListings } from '../../../stores/host-containers.js';
-import { useLive } from '../../../stores/live.js';
 import { useVisit } from '../../../stores/visit.js';
 import { ActionButton } from '../../../ui/buttons.js';
 import styles from './expect.module.css';
@@ -17,12 +16,8 @@ export function ExpectOffer() {
   const expect = useDocument(({ valid }) => valid?.topology.expect) ?? [];
   const running = useRunning(useListings(({ listings }) => listings));
   const declined = useVisit((visit) => visit.declined);
-  // A release may run an extra instance for a moment.
-  const isReleasing = useLive(({ liveState }) =>
-    liveState?.problems.some(({ code }) => code === 'service-redeploying'),
-  );
   const surplus = beyond(declined, beyond(expectedServices(expect), running));
-  if (surplus.length === 0 || isReleasing) return null;
+  if (surplus.length === 0) return null;
   const names = surplus.map(({ entry }) =>
     countOf(entry) > 1 ? `${entry.service} ×${countOf(entry)}` : entry.service,
   );

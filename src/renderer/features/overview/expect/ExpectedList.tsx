@@ -31,8 +31,9 @@ function toneOf(state: ExpectedState | undefined): Tone {
 function stateText(state: ExpectedState | undefined): Message {
   if (state === undefined || state.state === 'unknown') return msg`Unknown`;
   if (state.state === 'pending') return msg`Checking…`;
-  if ('service' in state) return msg`${state.healthy} of ${countOf(state)}`;
-  return state.state === 'up' ? msg`Up{#site}` : msg`Down{#site}`;
+  if ('address' in state) return state.state === 'up' ? msg`Up{#site}` : msg`Down{#site}`;
+  const [healthy, wanted] = [state.healthy, countOf(state)];
+  return healthy > wanted ? msg`${healthy}, expected ${wanted}` : msg`${healthy} of ${wanted}`;
 }
 
 /** Lists the entries of the document's `expect`, beginning with those that are not met. */

@@ -12,12 +12,17 @@ import { matches } from '../../../../shared/values/mutes.js';
 import { useLive } from '../../../stores/live.js';
 import { useVisit } from '../../../stores/visit.js';
 
+/** Leaves out a service during its release, which may run an extra instance. */
 export function useRunning(listings: ReadonlyMap<string, Listing>): Proposal[] {
   const services = useLive(({ liveState }) => liveState?.services);
+  const problems = useLive(({ liveState }) => liveState?.problems);
   return useMemo(() => {
     const containers = [...listings.values()].flatMap((one) => (one === 'failed' ? [] : one.containers));
-    return runningNow(services ?? [], containers);
-  }, [services, listings]);
+    const releases = (problems ?? []).filter(({ code }) => code === 'service-redeploying');
+    return runningNow(services ?? [], containers).filter(
+      ({ entry }) => !releases.some(({ service = '' }) => matches(service, entry.service)),
+    );
+  }, [services, problems, listings]);
 }
 
 /** Remembers what runs beyond these entries, so that it is not proposed again until more runs. */
