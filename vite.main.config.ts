@@ -85,6 +85,8 @@ const commonJs: Plugin = {
 /**
  * Bundles the command line and main process with all their packages: they start in a third of the time, and installing them runs no
  * package's script. The files are at the same depth as tsc's output, so that both resolve the same relative paths.
+ *
+ * The main process uses no code cache, because any of the user's programs could write to that cache and bypass Electron's fuses.
  */
 export default defineConfig({
   // This variant decodes with the runtime's own TextDecoder, which keeps 15 kB out of every startup.

@@ -1,4 +1,8 @@
-/** Reads whether a datacenter's ACLs are still as Consul creates them. That tells servers without their data from an outdated token. */
+/**
+ * Reads whether a datacenter's ACLs are still as Consul creates them. That tells servers without their data from an outdated token.
+ *
+ * With ACLs, servers that restart empty hide their Raft index, so that cannot show the loss.
+ */
 
 import { randomUUID } from 'node:crypto';
 import type { Topology } from '../../shared/topology/types.js';

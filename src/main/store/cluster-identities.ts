@@ -1,4 +1,8 @@
-/** The clusters that the address of a document has led to, by the node IDs of their servers. */
+/**
+ * The clusters that the address of a document has led to, by the node IDs of their servers.
+ *
+ * They are kept in the data directory, so that Raftyard does not have to edit the document when a server is replaced.
+ */
 import { join } from 'node:path';
 import { z } from 'zod';
 import { RaftyardError } from '../../shared/errors.js';

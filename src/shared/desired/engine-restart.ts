@@ -1,4 +1,13 @@
-/** The script that restarts a host's Docker Engine with its containers. Plans and exports restart Docker in no other way. */
+/**
+ * The script that restarts a host's Docker Engine with its containers. Plans and exports restart Docker in no other way.
+ *
+ * It runs detached, and also writes Docker's new settings, so that it can restore the old ones without Raftyard if Docker rejects them.
+ *
+ * It stops the agent first, because quorum has just been checked, and the resolver last, because applications may need DNS to shut down.
+ *
+ * Many programs exit if a dependency is missing, so it orders the containers by shared namespaces, links, borrowed volumes and Compose's
+ * `depends_on`, and otherwise by age.
+ */
 
 import { functionsText, programText } from '../shell/program.js';
 import { SYSTEMD_LIST } from '../shell/systemd.js';

@@ -1,4 +1,9 @@
-/** The services of a node as a configuration file of its agent, and as the catalog reports them once the agent has read it. */
+/**
+ * The services of a node as a configuration file of its agent, and as the catalog reports them once the agent has read it.
+ *
+ * Registered through the API, they would stay after their removal from the document. A plan compares the document with the catalog, so it
+ * also notices a missed reload.
+ */
 import type { ImageFamily } from '../consul/index.js';
 import { digestOf } from '../digest.js';
 import { checksIn, commandEntries, isDockerEntry } from '../topology/agent-config/values.js';

@@ -59,6 +59,7 @@ const detour = (
 ): string => `iptables -t nat ${how} PREROUTING -p tcp --dport 8300 -j REDIRECT --to-ports 18300
 iptables ${how} INPUT ! -i lo -p tcp --dport 8300 -j REJECT --reject-with tcp-reset`;
 
+/** A proxy simulates the delay, because some kernels lack `tc netem`. */
 export const slowNetwork: Experiment = {
   title: msg`Slow down the network`,
   about: msg`The leader sends every write to both followers. A proxy delays what arrives at a follower’s Raft port by 300 ms, as if it were on another continent. You time writes with one slow follower, then with two.`,

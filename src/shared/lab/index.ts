@@ -1,4 +1,9 @@
-/** The experiments of the lab. */
+/**
+ * The experiments of the lab.
+ *
+ * Each is a list of shell commands with their expected output. The app, the printed lesson and the test all use that list, so a test fails
+ * if a lesson is no longer true.
+ */
 import { RaftyardError } from '../errors.js';
 import { msg } from '../text/index.js';
 import { cutWan, fullDisk, gossipKey, partition, slowNetwork } from './faults.js';

@@ -1,4 +1,9 @@
-/** The capabilities in planning. No other file of this layer imports one. */
+/**
+ * The capabilities in planning. No other file of this layer imports one.
+ *
+ * When a node is removed or a cluster destroyed, every capability cleans up. That includes those that the document turns off, because a host
+ * may still have their containers, files or tokens.
+ */
 
 import { applicationsPlan } from '../capabilities/applications/plan/index.js';
 import type { Parts } from '../capabilities/contract/index.js';

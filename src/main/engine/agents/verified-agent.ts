@@ -19,6 +19,8 @@ export function listenerOf({ name, role, container }: Agent, secrets: ClusterSec
  * Returns an agent's API for requests with more than the read-only token, or with a key. While the agent is down, any program on the host
  * can listen on its port. Servers therefore authenticate with their certificate if the cluster uses TLS; otherwise the port must belong to
  * the agent's container. If the agent rejects a named token, its former values are tried.
+ *
+ * Concurrent connections share one check of the port, which covers only those that were open when it began.
  * @param token its name in the store, or a function that returns it; the management token is for servers of the primary datacenter only
  */
 export function verifiedAgent(

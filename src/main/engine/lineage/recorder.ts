@@ -1,4 +1,8 @@
-/** Records the lineage and revision of one run: on this computer, with the secrets, and on the hosts. */
+/**
+ * Records the lineage and revision of one run: on this computer, with the secrets, and on the hosts.
+ *
+ * A server's address is recorded before its container is created, and removed only after an apply without failures.
+ */
 import { randomUUID } from 'node:crypto';
 import { statePath } from '../../../shared/desired/paths.js';
 import { digestOf } from '../../../shared/digest.js';

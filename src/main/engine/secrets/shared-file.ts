@@ -3,6 +3,8 @@
  *
  * Git can replace the file at any time, also with a version that lacks a key that the cluster already uses. Every change is therefore
  * first written to an encrypted copy on this computer, and reads merge the two. The copy also holds what concerns only this computer.
+ *
+ * The whole file is encrypted, which hides the names of nodes and applications. It is one line, so that git cannot merge it.
  */
 import { createHmac } from 'node:crypto';
 import { existsSync, lstatSync, readdirSync } from 'node:fs';

@@ -28,7 +28,12 @@ import { useNaming } from './Naming.js';
 
 const EMPTY = formOf({ address: '' });
 
-/** Opens a cluster at the address of its HTTP API; with `edit`, changes the connection of the open one. */
+/**
+ * Opens a cluster at the address of its HTTP API; with `edit`, changes the connection of the open one.
+ *
+ * Confirming it allows Raftyard to send credentials to that address, so it shows every token reference and client certificate that will be
+ * used. If the user changes the address, it drops those that came from the environment or the document.
+ */
 export function ConnectDialog({ edit }: { readonly edit: boolean }) {
   const say = useSay();
   const diagnosing = useIsDiagnosingEntered();

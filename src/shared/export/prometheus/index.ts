@@ -1,4 +1,9 @@
-/** The `prometheus` format: scrape configuration, rules and a Grafana dashboard. It references a token file but contains no token. */
+/**
+ * The `prometheus` format: scrape configuration, rules and a Grafana dashboard. It references a token file but contains no token.
+ *
+ * Prometheus gets a token of its own, because Raftyard's read token can read every KV key. A dead host forwards nothing, so the alert rules
+ * list the document's nodes in order to notice a missing one.
+ */
 import { hasPrometheus } from '../../desired/index.js';
 import type { Topology } from '../../topology/types.js';
 import { lacksLibraryMetrics, WITHOUT_LIBRARY_METRICS } from '../../versions/index.js';

@@ -1,6 +1,9 @@
 /**
  * Tests a node's new addresses before it moves. The running agents listen on all addresses of their hosts, so they answer at the new ones
  * too. Where no agent listens, a refusal shows that the probe has arrived.
+ *
+ * Both directions are tested before any agent stops. The firewalls still admit the old addresses then, so the test also reads each ping's
+ * source from the log, and fails if the plan stops admitting it.
  */
 
 import PQueue from 'p-queue';

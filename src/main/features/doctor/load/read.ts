@@ -1,4 +1,10 @@
-/** Reads the evidence about the load on the agents. All functions throw only when canceled. */
+/**
+ * Reads the evidence about the load on the agents. All functions throw only when canceled.
+ *
+ * An agent's metrics cover the last completed interval of ten seconds. If that shows a sign of overload, `doctor` waits for the next one,
+ * and reports a fault only if both are slow. With `--load`, it listens to the requests after all other readings, so that it does not count
+ * its own.
+ */
 import type { AgentLoad, Interval, LoadEvidence } from '../../../../shared/doctor/load/evidence.js';
 import { CONFIRMING_MS, needsConfirming } from '../../../../shared/doctor/load/signs.js';
 import { AGENT_DOWN, NO_LOGIN, PENDING } from '../../../../shared/live/evidence.js';

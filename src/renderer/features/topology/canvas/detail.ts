@@ -1,5 +1,5 @@
 /**
- * Level of detail (docs/design/window.md). On a crowded canvas most cards are painted, and React Flow gets only the nodes that someone can act on
+ * Level of detail. On a crowded canvas most cards are painted, and React Flow gets only the nodes that someone can act on
  * next. Pure.
  */
 import type { CardNode, FlowNode, LinkEdge, Names } from './flow.js';

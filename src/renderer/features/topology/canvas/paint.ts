@@ -1,4 +1,8 @@
-/** Paints cards on a 2D canvas, with the dimensions of card.module.css. */
+/**
+ * Paints cards on a 2D canvas, with the dimensions of card.module.css.
+ *
+ * Above 150 cards, the canvas shows them as image tiles, so the style of a compact card is defined twice: there and here.
+ */
 import type { Tone } from '../../../ui/parts.js';
 import { compactTone, countText, splitName } from './card/card-text.js';
 import { boxOf } from './detail.js';

@@ -1,6 +1,8 @@
 /**
  * Records that the running Docker Engine has DNS settings of ours that its file no longer shows.
  * Docker's API does not show the settings in effect.
+ *
+ * On a busy host whose Docker already has the resolver, a change or an undo writes only the file, and leaves this mark.
  */
 
 /** It contains the engine's process ID, so it loses its meaning when the engine restarts. */

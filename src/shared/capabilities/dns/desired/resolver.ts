@@ -1,4 +1,12 @@
-/** The resolver: a CoreDNS container on every host, which containers ask instead of the agent. */
+/**
+ * The resolver: a CoreDNS container on every host, which containers ask instead of the agent.
+ *
+ * If no agent answers and there is no last answer, it returns SERVFAIL, because NXDOMAIN would tell an application that the service does not
+ * exist.
+ *
+ * It reloads its settings without a restart. If its container must be replaced, the new one starts before the old one stops, so that lookups
+ * keep working.
+ */
 
 import { AGENT_DNS_PORT } from '../../../consul/ports.js';
 import { COMPANION_HOST_CONFIG } from '../../../desired/companion.js';
@@ -161,6 +169,9 @@ const AS_SERVICE = '{1}.service.consul.';
 /**
  * Returns the resolver's configuration. It has no cache, so a client never gets an old answer while Consul has one. Outside its snippets, it uses only
  * what CoreDNS 1.8 has, which practice hosts without a registry run.
+ *
+ * Short names are rewritten here, because a search domain would not do. On user-defined networks, Docker sets `ndots:0`, which makes musl
+ * ignore search domains. With `ndots:1`, a Consul service would hide a Compose container of the same name.
  */
 export function corefile({
   bridge,

@@ -16,7 +16,11 @@ import { DOCKER_OPTS_PATH, holdsAny } from '../../../shell/engine-file.js';
 const same = (a: readonly string[], b: readonly string[]): boolean =>
   a.length === b.length && a.every((entry, index) => entry === b[index]);
 
-/** Returns which file sets this engine's resolvers. */
+/**
+ * Returns which file sets this engine's resolvers.
+ *
+ * Docker would not start with the same setting in both daemon.json and DOCKER_OPTS, so Raftyard refuses that.
+ */
 export function engineFile(facts: DnsFacts, recorded: DnsHostState | undefined): EngineFile {
   if (recorded?.engine !== undefined) return recorded.engine.file;
   const { dockerOpts: opts, daemonJson } = facts;
@@ -70,7 +74,12 @@ const wasDefault = ({ dns, workdir }: ReachableFacts): boolean =>
 export const lacksDefault = ({ bridge, surroundings }: DnsFacts): boolean =>
   bridge !== undefined && surroundings?.engineServers?.includes(bridge.address) === false;
 
-/** Returns whether a host's containers have to name the bridge's address themselves. */
+/**
+ * Returns whether a host's containers have to name the bridge's address themselves.
+ *
+ * On a busy host, writing Docker's settings without a restart would change every container's DNS at some later reboot. The host state
+ * records that they were left alone, so that a plan does not depend on which containers happen to run.
+ */
 export function optsIn(wanted: DesiredDns | undefined, facts: ReachableFacts): boolean {
   if (wanted?.at !== 'bridge' || facts.dns === undefined) return false;
   if (!wanted.containers) return true;

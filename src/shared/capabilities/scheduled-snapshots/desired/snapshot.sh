@@ -58,6 +58,7 @@ save() {
 }
 
 # Succeeds if the data of the first Raft state was lost before the second: the index went back, or no server remained.
+## Replacing all servers between two snapshots therefore spares one archive needlessly.
 is_loss() {
   echo "$1 / $2" | awk '{
     for (i = 2; $i != "/"; i++) before[$i] = 1

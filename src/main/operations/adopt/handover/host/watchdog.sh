@@ -3,6 +3,8 @@
 #
 # The stage in record.json says whose data is current: the old agent's ("original") or the volume's ("copied"). The file $watched names the
 # run, and says whether the old agent is "valid", "invalid" or "damaged". While the run renews $lease, this program only waits.
+## It never starts an old agent whose configuration failed validation. Once it has acted, the host refuses further scripts from the same run,
+## which may only have been slow.
 # shellcheck disable=SC2317 # Some functions are called by their names.
 
 : "${home:?}" "${watched:?}" "${lease:?}" "${lease_seconds:?}"

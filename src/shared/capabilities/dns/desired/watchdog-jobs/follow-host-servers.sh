@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Makes the resolver follow the host's DNS servers. On a full disk, the new Corefile has to wait.
+## It keeps the last servers if the host names no usable one, because the list can be empty while a network reconnects.
 
 : "${corefile:?}" "${own_name:?}" "${source_comment:?}" "${uplink_file:?}" "${resolved_file:?}" "${now:?}"
 

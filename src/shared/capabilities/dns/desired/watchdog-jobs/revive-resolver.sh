@@ -1,5 +1,7 @@
 #!/usr/bin/env bash
 # Brings back a resolver that is stopped, hung or removed.
+## It uses only the image that the host has, because hosts store no registry password, and a tag may have moved. It waits for up to 90
+## seconds while Raftyard replaces the resolver, but ignores the lock of an apply, which a killed apply leaves behind.
 
 # Its label and image, the digest to which that is pinned, and the command that creates it.
 : "${label:?}" "${image:?}" "${digest?}" "${proven_file:?}" "${run_command[@]:?}"

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Starts the agent and the registrar if they were stopped together with the resolver, once a labeled container runs again. Times are
 # Docker's, in nanoseconds. A failed read starts nothing.
+## Docker does not record who stopped a container, but nobody who means only the agent stops the resolver too.
 
 # The labels of the two containers, and the program that finds labeled containers.
 : "${agent_label:?}" "${registrar_label:?}" "${labeled_awk:?}" "${reads_variables:?}"
