@@ -93,8 +93,9 @@ const OTHER_OPTIONS = Object.values({
   'the desktop app': '--allow-no-sandbox --connect --no-sandbox',
   'the demo script': '--apply --cli',
   'generated scripts': '--check --undo',
-  redeploy: '--last --wait',
-  docker: '--container-label --dns --dns-search --net --remove-orphans --rm --stop-timeout --ulimit --userns',
+  redeploy: '--last --start-first --wait',
+  docker:
+    '--container-label --dns --dns-search --net --remove-orphans --rm --scale --stop-timeout --ulimit --userns',
   npm: '--ignore-scripts',
   'redis-server': '--requirepass',
 }).flatMap((options) => options.split(' '));
