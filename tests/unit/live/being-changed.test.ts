@@ -88,7 +88,9 @@ const found = (code: LiveProblemCode) => problem(code, { datacenter: 'dc1', node
 
 it.each<[LiveProblemCode, Partial<WorkSummary>, boolean]>([
   ['container-not-running', {}, true],
-  ['not-a-voter', { state: 'locked' }, true],
+  ['not-a-voter', {}, true],
+  ['resolver-down', { state: 'locked' }, false],
+  ['docker-unavailable', { state: 'locked' }, false],
   ['no-leader', {}, true],
   ['no-leader', { state: 'locked' }, false],
   ['container-not-running', { state: 'stopped' }, false],
@@ -97,6 +99,12 @@ it.each<[LiveProblemCode, Partial<WorkSummary>, boolean]>([
   ['service-crashed', {}, false],
 ])('lets the alert for %s wait for a change with %j: %s', (code, change, waits) => {
   expect(awaitsChange(found(code), clusterWith([], change))).toBe(waits);
+});
+
+it("lets only Consul's warnings wait for a run of another computer", () => {
+  const waits = (code: LiveProblemCode) =>
+    awaitsChange({ ...found(code), severity: 'warning' }, clusterWith([], { state: 'locked' }));
+  expect([waits('container-not-running'), waits('name-down')]).toEqual([true, false]);
 });
 
 it('waits for no change once a host is lost', () => {

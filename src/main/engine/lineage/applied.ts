@@ -10,16 +10,21 @@ import { defined } from '../../../shared/values/defined.js';
 import { journalDirectory } from '../../store/paths.js';
 import { LocalRecords } from './local-records.js';
 
-/** The number of the newest revision that the hosts have shown, by the ID of its lineage. */
-export const newestOnHosts = new Map<string, number>();
+/** The newest revision that a cluster's hosts showed at the last reading, by the cluster's ID; null if they showed none. */
+export const newestOnHosts = new Map<string, Pick<Revision, 'lineage' | 'number'> | null>();
 
-/** Returns this computer's copy of the cluster's revision, unless another computer has applied a later one. */
-function currentRevision(clusterId: string): Revision | undefined {
-  const records = new LocalRecords(journalDirectory(), clusterId);
+/** Returns this computer's copy of the cluster's revision, unless another computer may have applied a later one. */
+function currentRevision({ id, hosts }: Topology): Revision | undefined {
+  const records = new LocalRecords(journalDirectory(), id);
   const lineage = latest(records.lineages().map((one) => one.lineage));
-  const isDeployed = lineage !== undefined && lineage.servers.length > 0;
-  const seen = isDeployed ? records.seen(lineage.id) : undefined;
-  return seen && seen.number >= (newestOnHosts.get(seen.lineage) ?? 0) ? seen : undefined;
+  const seen = lineage && lineage.servers.length > 0 ? records.seen(lineage.id) : undefined;
+  const newest = newestOnHosts.get(id);
+  if (lineage === undefined || seen === undefined || newest === undefined) return seen;
+  if (newest !== null)
+    return newest.lineage === seen.lineage && newest.number <= seen.number ? seen : undefined;
+  // The servers that this computer knows show nothing, so they may have been replaced.
+  const known = lineage.servers.flatMap(({ addresses }) => addresses);
+  return hosts.some(({ advertise }) => known.includes(advertise)) ? seen : undefined;
 }
 
 /** Returns a host as it was deployed, with the name and the login that the document now has for its machine. */
@@ -59,7 +64,7 @@ const versionsOf = oncePer((_document: Topology) => new Map<string, Topology>())
  * unknown here. The result stays the same object until the revision changes.
  */
 export function asApplied(document: Topology): Topology {
-  const revision = offersOf(document).agents ? currentRevision(document.id) : undefined;
+  const revision = offersOf(document).agents ? currentRevision(document) : undefined;
   if (revision === undefined) return document;
   const known = versionsOf(document).get(revision.id);
   if (known !== undefined) return known;

@@ -29,14 +29,14 @@ export async function recordIfMatching(
   );
   const hosts = all.filter(({ host }) => !clients.has(host));
   const lineage = latest(hosts.flatMap((one) => (one.revision && one.lineage) ?? []));
-  if (lineage === undefined) return;
+  if (lineage === undefined) return void newestOnHosts.set(topology.id, null);
   const marked = hosts
     .flatMap(({ host, lineage: own, revision }) =>
       own?.id === lineage.id && revision !== undefined ? { host, ...revision } : [],
     )
     .sort((a, b) => b.number - a.number);
   const [newest] = marked;
-  newestOnHosts.set(lineage.id, newest?.number ?? 0);
+  newestOnHosts.set(topology.id, { lineage: lineage.id, number: newest?.number ?? 0 });
   // Of two revisions with one number, only a plan can tell what the other undoes.
   if (newest === undefined || newest.number <= (records.seen(lineage.id)?.number ?? 0)) return;
   for (const { host } of marked.filter(({ id }) => id === newest.id)) {

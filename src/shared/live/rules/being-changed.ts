@@ -7,7 +7,6 @@ import { visibleIn } from '../../reading.js';
 import { msg } from '../../text/index.js';
 import { type Evidence, failureOf } from '../evidence.js';
 import { sparesConsul } from '../problems.js';
-import { LEADERLESS } from '../status.js';
 import type { LiveProblem, LiveProblemCode } from '../types.js';
 import type { Cluster } from './rule.js';
 
@@ -123,10 +122,11 @@ export function withRestartsExcused(
 export function awaitsChange(one: LiveProblem, evidence: Evidence): boolean {
   const changed = nodesBeingChanged(evidence);
   if (changed.size === 0 || hasLostHost(evidence)) return false;
-  const isExcusedInstance = one.severity === 'warning' && OF_INSTANCES.includes(one.code);
-  if (sparesConsul(one) || one.container !== undefined) return isExcusedInstance;
-  // A run of another computer may have been killed, which must not hide that writes have stopped.
-  if (LEADERLESS.has(one.code) && one.severity === 'error')
-    return runningChanges(evidence).some(({ state }) => state === 'running');
-  return one.node === undefined || changed.has(one.node) || one.code === 'not-in-topology';
+  // A run of another computer may have been killed, which must hide no error and no name without an address.
+  const isOwnRun = runningChanges(evidence).some(({ state }) => state === 'running');
+  const isWarning = one.severity === 'warning';
+  if (sparesConsul(one) || one.container !== undefined)
+    return isOwnRun && isWarning && OF_INSTANCES.includes(one.code);
+  const isOfChangedNode = one.node === undefined || changed.has(one.node) || one.code === 'not-in-topology';
+  return isOfChangedNode && (isOwnRun || isWarning);
 }

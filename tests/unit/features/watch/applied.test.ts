@@ -71,6 +71,25 @@ it('is the document itself once the hosts show that another computer has applied
   expect(judged).toBe(edited);
 });
 
+it('is the document itself if another computer has deployed the cluster anew', async () => {
+  const { topology, lineage, records } = await deployed();
+  const anew = { ...lineage, id: randomUUID() };
+  const marked = [{ host: 'docker01', lineage: anew, revision: { number: 1, id: randomUUID() } }];
+  await recordIfMatching(topology, records, marked, async () => undefined);
+  const edited = withoutThird(topology);
+  expect(asApplied(edited)).toBe(edited);
+});
+
+it('is the document itself if the known servers show nothing, and it has none of them', async () => {
+  const addresses = threeServers().hosts.map(({ advertise }) => advertise);
+  const { topology, records } = await deployed([{ datacenter: 'dc1', addresses }]);
+  await recordIfMatching(topology, records, [], async () => undefined);
+  const hosts = topology.hosts.map((host, index) => ({ ...host, advertise: `198.51.100.${index + 1}` }));
+  const moved = { ...topology, hosts };
+  expect(asApplied(moved)).toBe(moved);
+  expect(asApplied(withoutThird(topology))).toEqual(topology);
+});
+
 it('is followed by a running watch, which keeps what it has told', async () => {
   const { topology, apply } = await deployed();
   const edited = withoutThird(topology);
