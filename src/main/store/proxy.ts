@@ -1,7 +1,7 @@
 /** Chooses the proxy for a request from this computer. */
 import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
-import { isNeverProxied, parseProxy, proxyVariable } from '../../shared/values/proxy.js';
+import { isDirect, parseProxy, proxyVariable } from '../../shared/values/proxy.js';
 
 export interface WebProxy {
   readonly origin: string;
@@ -57,7 +57,7 @@ export function setSystemProxy(choices: typeof systemChoices): void {
 /** Prefers the environment's proxy to the system's, because only it can have a login. @throws like {@link namedProxy} */
 export async function proxyFor(address: string): Promise<WebProxy | undefined> {
   const named = environmentProxy(address);
-  if (named !== undefined || isNeverProxied(address)) return named;
+  if (named !== undefined || isDirect(address, process.env)) return named;
   const choices = await systemChoices(address);
   const [, kind, place] = /(?:^|;) *(DIRECT|PROXY|HTTPS)\b *([^;]*)/.exec(choices) ?? [];
   if (kind === 'DIRECT') return undefined;

@@ -25,12 +25,14 @@ export function isNeverProxied(address: string): boolean {
   );
 }
 
+/** Returns whether an address is reached without a proxy, whoever names one. */
+export const isDirect = (address: string, variables: Variables): boolean =>
+  isNeverProxied(address) || isExempt(new URL(address), variables['NO_PROXY'] || variables['no_proxy'] || '');
+
 /** Returns the variable that names the proxy for an address; undefined if the connection is direct. */
 export function proxyVariable(address: string, variables: Variables): string | undefined {
-  if (!URL.canParse(address) || isNeverProxied(address)) return undefined;
-  const url = new URL(address);
-  if (isExempt(url, variables['NO_PROXY'] || variables['no_proxy'] || '')) return undefined;
-  const name = url.protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY';
+  if (!URL.canParse(address) || isDirect(address, variables)) return undefined;
+  const name = new URL(address).protocol === 'https:' ? 'HTTPS_PROXY' : 'HTTP_PROXY';
   return [name, name.toLowerCase()].find((spelling) => variables[spelling]);
 }
 

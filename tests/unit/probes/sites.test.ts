@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { SiteWatch, visitSites } from '../../../src/main/engine/observe/sites.js';
 import { visitSite } from '../../../src/main/probes/sites/visit.js';
-import { setSystemProxy } from '../../../src/main/store/proxy.js';
+import { proxyFor, setSystemProxy } from '../../../src/main/store/proxy.js';
 import { stateOfSite } from '../../../src/shared/live/expected/states.js';
 import { complete, type Reading } from '../../../src/shared/reading.js';
 import { english } from '../../../src/shared/text/index.js';
@@ -264,6 +264,22 @@ describe('through a proxy', () => {
     });
     expect(await said(`http://${from}`)).toBe(words);
     expect(cookies.filter(Boolean)).toEqual([]);
+  });
+
+  it('sends it nothing before a login, because it may resolve a name to a private address', async () => {
+    const proxy = vi.fn<RequestListener>((_, response) => response.end());
+    await proxyTo(0, 200, proxy);
+    expect(await visitSite('http://shop.test', NEVER, { isOnlyPublic: true })).toMatchObject({
+      outcome: 'withheld',
+    });
+    expect(proxy).not.toHaveBeenCalled();
+  });
+
+  it("lets NO_PROXY exempt an address from the system's proxy", async () => {
+    onTestFinished(() => setSystemProxy(async () => 'DIRECT'));
+    setSystemProxy(async () => 'PROXY 127.0.0.1:1');
+    vi.stubEnv('NO_PROXY', 'shop.test');
+    expect(await proxyFor('https://shop.test')).toBeUndefined();
   });
 
   it('shows an address as it was written', async () => {

@@ -18,7 +18,7 @@ export interface Head {
   readonly certificate?: { readonly starts: number; readonly ends: number };
 }
 
-/** The address is local or private, and was not requested. */
+/** The address may be local or private, and was not requested. */
 export class NotPublic extends Error {}
 
 function readExtraCas(file: string): string[] {
@@ -63,11 +63,13 @@ export async function requestHead(url: URL, { signal, cookie, isOnlyPublic }: Re
   const host = url.hostname.replace(/^\[|\]$/g, '');
   if (isOnlyPublic && isIpAddress(host) && !isGlobalAddress(host)) throw new NotPublic();
   const proxy = await proxyFor(url.href);
+  // A proxy resolves the name itself, perhaps to an address of this computer's networks.
+  if (isOnlyPublic && proxy !== undefined) throw new NotPublic();
   const isHttps = url.protocol === 'https:';
   const usesTls = isHttps || proxy?.origin.startsWith('https:');
   const agent = agentFor(url, proxy, {
     ...(usesTls && { secureContext: secureContext() }),
-    ...(isOnlyPublic && proxy === undefined && { lookup: publicLookup, autoSelectFamily: true }),
+    ...(isOnlyPublic && { lookup: publicLookup, autoSelectFamily: true }),
   });
   const headers = { ...HEADERS, ...(cookie && { cookie }) };
   const request = httpRequest(url, { agent, signal, headers, ...TOLERANT_PARSER });

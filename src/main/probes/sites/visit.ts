@@ -52,7 +52,7 @@ function resultOfError(error: unknown, url: URL): Result {
   if (error instanceof ProxyError) return resultOfProxy(error);
   if (error instanceof RaftyardError) return barred(msg`${error.text}`);
   if (error instanceof NotPublic) {
-    const message = msg`${host} is local or private, and is requested only after a login to a trusted host`;
+    const message = msg`${host} may be local or private, and is requested only after a login to a trusted host`;
     return { outcome: 'withheld', message };
   }
   const { code = '', message } = error as NodeJS.ErrnoException;
