@@ -34,7 +34,10 @@ afterAll(async () => {
 
 it('is installed and joins the agents, and no private key leaves its host', async () => {
   const { topology } = operator;
-  const applied = await run('apply', '--yes', '--json');
+  const refused = await operator.unlocked('apply', operator.file, '--yes');
+  expect(refused).toMatchObject({ code: 64, text: expect.stringContaining('--install-wireguard') });
+  expect(await onRented(SERVER, 'command -v wg || true')).toBe('');
+  const applied = await run('apply', '--yes', '--install-wireguard', '--json');
   expect(applied.text).toContain('tunnel-install');
   const planned = await run('plan', '--json');
   expect(JSON.parse(planned.stdout)).toMatchObject({ changes: 0 });
