@@ -1,6 +1,6 @@
 /** Whether a host's tunnel runs, and which peers do not answer through it. */
 
-import { tunnelLayout } from '../../../shared/capabilities/tunnel/desired/files.js';
+import { type TunnelLayout, tunnelLayout } from '../../../shared/capabilities/tunnel/desired/files.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import type { TunnelState } from '../../../shared/live/survey.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
@@ -15,12 +15,14 @@ import type { HealthCheck } from '../contract.js';
 import { silenceFunction } from './read.js';
 
 /** Arguments: the addresses of the peers. It needs root only if one of them does not answer. */
-const healthScript = (name: string): string => `${SEARCH_PATH}
+const healthScript = ({ name, routeService }: TunnelLayout): string => `${SEARCH_PATH}
 exec 2>/dev/null
 ${silenceFunction(name)}
 if [ -n "$(ip -4 -o address show dev ${name} up)" ]; then
   print_silent "$@"
   echo state=running
+elif [ ! -e ${routeService} ]; then
+  echo state=absent
 elif [ -n "$(ip -o link)" ]; then
   echo state=stopped
 fi
@@ -30,10 +32,8 @@ async function readState(topology: Topology, connection: HostConnection): Promis
   const { name: own } = connection.host;
   const peers = allNodes(topology).flatMap(({ host }) => (host.name === own ? [] : host));
   const addresses = peers.map(({ advertise }) => advertise);
-  const all = sections(
-    await runUnprompted(connection, healthScript(tunnelLayout(topology.id).name), addresses),
-  );
-  const state = (['running', 'stopped'] as const).find((one) => all.get('state')?.includes(one));
+  const all = sections(await runUnprompted(connection, healthScript(tunnelLayout(topology.id)), addresses));
+  const state = (['running', 'stopped', 'absent'] as const).find((one) => all.get('state')?.includes(one));
   if (state === undefined || all.has('file'))
     throw new RaftyardError('command-failed', msg`the tunnel could not be read`, { host: own });
   const silent = peers.flatMap(({ name, advertise }) => (all.get('silent')?.includes(advertise) ? name : []));

@@ -34,11 +34,13 @@ export const TUNNEL_RULE: Rule = rule({
   check: ({ tunnel }, { place, host }, cluster) => {
     const peers = silentPeers(cluster).get(host);
     return [
-      tunnel.state === 'stopped' &&
+      tunnel.state !== 'running' &&
         problem(
           'tunnel-down',
           place,
-          msg`the tunnel of ${host} is not running, so its agent and its services are cut off`,
+          tunnel.state === 'absent'
+            ? msg`${host} has no tunnel yet`
+            : msg`the tunnel of ${host} is not running, so its agent and its services are cut off`,
           msg`Apply the document to start it${suggest('apply')}.`,
         ),
       peers &&

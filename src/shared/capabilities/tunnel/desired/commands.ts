@@ -40,6 +40,8 @@ export const reloadTunnel = ({ name }: TunnelLayout): string[] => [
 /** An interface that was started by hand, or has lost its unit, would keep the unit from starting. */
 const deleteInterface = ({ name }: TunnelLayout): string => `ip link del ${name} 2>/dev/null || true`;
 
+const FLUSH_ROUTES = `ip route flush type unreachable metric ${UNREACHABLE_METRIC}`;
+
 export const enableTunnel = ({ unit, routeUnit }: TunnelLayout): string[] => [
   commandLine(['systemctl', 'enable', '-q', routeUnit, unit]),
   commandLine(['systemctl', 'restart', routeUnit]),
@@ -49,6 +51,9 @@ export const restartTunnel = (layout: TunnelLayout): string[] => [
   commandLine(['systemctl', 'stop', layout.unit]),
   deleteInterface(layout),
   commandLine(['systemctl', 'start', layout.unit]),
+  // The route of a former network goes. The tunnel covers the present one meanwhile.
+  FLUSH_ROUTES,
+  commandLine(['systemctl', 'restart', layout.routeUnit]),
 ];
 
 /** systemd's files go last, because the next plan finds an interrupted removal by them. */
@@ -58,7 +63,7 @@ export function removeTunnel(layout: TunnelLayout): string[] {
     ...[unit, routeUnit].map((one) => `systemctl disable -q --now ${one} 2>/dev/null || true`),
     `systemctl reset-failed ${unit} 2>/dev/null || true`,
     deleteInterface(layout),
-    `ip route flush type unreachable metric ${UNREACHABLE_METRIC}`,
+    FLUSH_ROUTES,
     `rm -f ${key} ${key}.new ${config} ${config}.new`,
     `rm -f ${dropIn} ${routeService}`,
     `rmdir ${dropIn.replace(/\/[^/]+$/, '')} 2>/dev/null || true`,

@@ -1,0 +1,39 @@
+/** What `status` says about the tunnel. */
+import { expect, it } from 'vitest';
+import { statusOf } from '../../../src/shared/live/status.js';
+import type { TunnelState } from '../../../src/shared/live/survey.js';
+import { complete } from '../../../src/shared/reading.js';
+import { english } from '../../../src/shared/text/index.js';
+import { healthy, hostSurvey, liveStateOf, withSurvey } from './fixture.js';
+
+const silentTo = (...nodes: number[]): TunnelState => ({
+  state: 'running',
+  silent: nodes.map((node) => `host-node${node}`),
+  port: 51871,
+});
+
+function problemsWith(...states: TunnelState[]): string[] {
+  const hosts = states.map((state, index) => hostSurvey(`node${index + 1}`, { tunnel: complete(state) }));
+  const { problems } = statusOf(liveStateOf(withSurvey(healthy(), { hosts })));
+  return problems.map(({ message }) => english(message));
+}
+
+it('finds no problem while every peer answers', () => {
+  expect(problemsWith(silentTo(), silentTo(), silentTo())).toEqual([]);
+});
+
+it('blames only the host whose tunnel is stopped', () => {
+  expect(problemsWith(silentTo(2), { ...silentTo(), state: 'stopped' }, silentTo(2))).toEqual([
+    expect.stringContaining('the tunnel of host-node2 is not running'),
+  ]);
+});
+
+it('names a host that is cut off once', () => {
+  expect(problemsWith(silentTo(3), silentTo(3), silentTo(1, 2))).toEqual([
+    expect.stringMatching(/^no traffic passes the tunnel between host-node3 and host-node1.*host-node2$/),
+  ]);
+});
+
+it('leaves a host that cannot be read to its own problem', () => {
+  expect(problemsWith(silentTo(3), silentTo(3))).toEqual([]);
+});
