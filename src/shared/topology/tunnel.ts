@@ -31,7 +31,7 @@ export interface TunnelSettings {
   readonly mtu: number;
 }
 
-const DEFAULTS: TunnelSettings = {
+export const TUNNEL_DEFAULTS: TunnelSettings = {
   // The defaults of Docker, Podman, Kubernetes and Tailscale are elsewhere.
   network: '10.87.0.0/16',
   port: 51871,
@@ -58,7 +58,7 @@ const tunnelNetwork: Rule = (value) =>
     ? undefined
     : {
         code: 'bad-network',
-        message: msg`"${show(value)}" is not a private IPv4 network of at least 256 addresses, such as ${DEFAULTS.network}`,
+        message: msg`"${show(value)}" is not a private IPv4 network of at least 256 addresses, such as ${TUNNEL_DEFAULTS.network}`,
       });
 
 export const tunnelEndpoint: Rule = (value) => {
@@ -75,20 +75,18 @@ export const tunnelEndpoint: Rule = (value) => {
 export const tunnelOptions = z.strictObject({
   network: text(tunnelNetwork).optional().meta({
     description: "Private IPv4 network of the hosts' tunnel addresses. No host may have a route to it.",
-    default: DEFAULTS.network,
+    default: TUNNEL_DEFAULTS.network,
   }),
   port: z
     .int()
     .min(1)
     .max(65_535)
     .optional()
-    .meta({ description: 'UDP port on which each host listens.', default: DEFAULTS.port }),
-  mtu: z
-    .int()
-    .min(576)
-    .max(8920)
-    .optional()
-    .meta({ description: 'Size of the largest packet in the tunnel, in bytes.', default: DEFAULTS.mtu }),
+    .meta({ description: 'UDP port on which each host listens.', default: TUNNEL_DEFAULTS.port }),
+  mtu: z.int().min(576).max(8920).optional().meta({
+    description: 'Size of the largest packet in the tunnel, in bytes.',
+    default: TUNNEL_DEFAULTS.mtu,
+  }),
 });
 
 const schema = z.preprocess(
@@ -124,7 +122,7 @@ export const tunnelOf = ({
 }: {
   readonly tunnel?: WrittenTunnel | undefined;
 }): TunnelSettings | undefined =>
-  tunnel ? { ...DEFAULTS, ...(tunnel === true ? {} : defined(tunnel)) } : undefined;
+  tunnel ? { ...TUNNEL_DEFAULTS, ...(tunnel === true ? {} : defined(tunnel)) } : undefined;
 
 /** Like {@link tunnelOf}, for a value that may be invalid. */
 export const writtenTunnel = (written: unknown): TunnelSettings | undefined =>
