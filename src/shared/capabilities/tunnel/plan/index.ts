@@ -5,7 +5,7 @@ import type { ReachableFacts } from '../../../plan/facts.js';
 import { outsideAddress } from '../../../topology/tunnel.js';
 import type { PlanPart } from '../../contract/plan.js';
 import { dueConfig, hasTunnel } from './configs.js';
-import { boundIssues, hostIssues } from './issues.js';
+import { boundIssues, hostIssues, unchosenIssues } from './issues.js';
 import { narrowTunnel, openTunnel, replaceKeys } from './phases.js';
 import { addTunnelRemoval } from './steps.js';
 
@@ -30,6 +30,7 @@ export const tunnelPlan: PlanPart = {
   admitAddresses: openTunnel,
   beforeAgents: null,
   phase: (builder, draft, tokens) => {
+    for (const issue of unchosenIssues(draft.topology)) builder.issue(issue);
     if (tokens !== null) narrowTunnel(builder, draft);
     replaceKeys(builder, draft);
   },

@@ -3,7 +3,12 @@
 import type { DesiredTunnel } from '../../../desired/types.js';
 import type { Facts, ReachableFacts } from '../../../plan/facts.js';
 import type { PlanIssue } from '../../../plan/types.js';
-import { type Message, msg, nameList } from '../../../text/index.js';
+import { type Message, msg, nameList, offering } from '../../../text/index.js';
+import { hasDiscovery } from '../../../topology/discovery.js';
+import { allNodes } from '../../../topology/index.js';
+import { TUNNEL_DEFAULTS } from '../../../topology/tunnel.js';
+import { crossInternet } from '../../../topology/tunnel-choice.js';
+import type { Topology } from '../../../topology/types.js';
 import { insideOf } from '../../../values/index.js';
 import type { PlannedHost } from '../../contract/plan.js';
 import { TOOLS } from '../desired/files.js';
@@ -49,7 +54,8 @@ function obstacleOn({ facts, all }: PlannedHost, { port }: DesiredTunnel): [Mess
   if (!tunnel.hasTools && tunnel.manager === undefined)
     return [msg`${facts.os.pretty} has neither apt nor dnf`, msg`Install ${TOOLS} yourself.`];
   const isPortTaken = listeners.some((one) => one.protocol === 'udp' && one.port === port);
-  if (isPortTaken && tunnel.running?.port !== port)
+  const isOwnPort = [tunnel.running?.port, tunnel.installed?.port].includes(port);
+  if (isPortTaken && !isOwnPort)
     return [msg`another program uses ${`${port}/udp`}`, msg`Set tunnel.port to a free port.`];
   const twin = Object.values(all).find(
     (other) => other.reachable && other.host !== host && other.tunnel?.key === tunnel.key,
@@ -113,3 +119,20 @@ export const outsideNote = ({ port }: DesiredTunnel): PlanIssue => ({
   message: msg`Calls by name go through the tunnel. Calls to a host’s public address keep working, and stay unencrypted`,
   hint: msg`A cloud security group must admit ${`${port}/udp`} from the other hosts.`,
 });
+
+/** Blocks service discovery between public addresses until the document says whether to encrypt it. */
+export function unchosenIssues(topology: Topology): PlanIssue[] {
+  const hosts = allNodes(topology).map(({ host }) => host);
+  const isChosen = topology.tunnel !== undefined;
+  if (isChosen || !hasDiscovery(topology) || !crossInternet(hosts.map(({ advertise }) => advertise)))
+    return [];
+  const hint = msg`To encrypt them with WireGuard, add this line to the document, and admit ${`${TUNNEL_DEFAULTS.port}/udp`} in your security groups: \`tunnel: true\`. To leave them unencrypted, add: \`tunnel: false\`.`;
+  return [
+    {
+      severity: 'blocker',
+      code: 'tunnel-unchosen',
+      message: msg`With service discovery, calls between the public addresses of ${nameList(hosts.map(({ name }) => name))} would cross the internet unencrypted`,
+      hint: offering(hint, 'tunnel-on', 'tunnel-off'),
+    },
+  ];
+}
