@@ -1,7 +1,5 @@
 /** Which traffic between a cluster's hosts is encrypted, judged by what its members report. */
 import { type Message, msg } from '../text/index.js';
-import { allNodes } from '../topology/index.js';
-import type { Topology } from '../topology/types.js';
 import type { LiveNode } from './types.js';
 
 export interface Encryption {
@@ -13,17 +11,26 @@ export interface Encryption {
 
 type Member = Pick<LiveNode, 'name' | 'address' | 'security'>;
 
-/** Returns whether every node of the document is a member at its address in the tunnel. */
-export const isInTunnel = (topology: Topology, members: readonly Member[]): boolean =>
-  Boolean(topology.tunnel) &&
-  allNodes(topology).every(({ node, host }) =>
+/** A node of the document. */
+interface Placed {
+  readonly node: { readonly name: string };
+  readonly host: { readonly advertise: string };
+}
+
+/** Returns whether every node of a document with a tunnel is a member at its address there. */
+export const isInTunnel = (nodes: readonly Placed[], members: readonly Member[]): boolean =>
+  nodes.every(({ node, host }) =>
     members.some(({ name, address }) => name === node.name && address === host.advertise),
   );
 
 /** Returns undefined for a lone host, and if no agent reports its settings. */
-export function encryptionOf(topology: Topology, members: readonly Member[]): Encryption | undefined {
-  if (allNodes(topology).length < 2) return undefined;
-  if (isInTunnel(topology, members)) return { consul: true, services: true };
+export function encryptionOf(
+  nodes: readonly Placed[],
+  members: readonly Member[],
+  hasTunnel: boolean,
+): Encryption | undefined {
+  if (nodes.length < 2) return undefined;
+  if (hasTunnel && isInTunnel(nodes, members)) return { consul: true, services: true };
   const reported = members.flatMap(({ security }) => security ?? []);
   if (reported.length === 0) return undefined;
   return { consul: reported.every(({ gossip, tls }) => gossip && tls), services: false };

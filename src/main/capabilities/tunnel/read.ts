@@ -2,7 +2,8 @@
 
 import { HAS_DRIVER } from '../../../shared/capabilities/tunnel/desired/commands.js';
 import { type TunnelLayout, UNREACHABLE_METRIC } from '../../../shared/capabilities/tunnel/desired/files.js';
-import type { RunningTunnel, TunnelFacts, TunnelPeer } from '../../../shared/plan/capability-data/tunnel.js';
+import type { TunnelPeer } from '../../../shared/desired/types.js';
+import type { RunningTunnel, TunnelFacts } from '../../../shared/plan/capability-data/tunnel.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { tunnelEndpoint } from '../../../shared/topology/tunnel.js';
 import { defined } from '../../../shared/values/defined.js';

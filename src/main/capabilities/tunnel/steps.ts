@@ -3,8 +3,8 @@
 import * as commands from '../../../shared/capabilities/tunnel/desired/commands.js';
 import { configText, TOOLS, tunnelLayout } from '../../../shared/capabilities/tunnel/desired/files.js';
 import { cleanField } from '../../../shared/clean.js';
+import type { TunnelPeer } from '../../../shared/desired/types.js';
 import { RaftyardError } from '../../../shared/errors.js';
-import type { TunnelPeer } from '../../../shared/plan/capability-data/tunnel.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { msg } from '../../../shared/text/index.js';
 import type { Handler, StepContext } from '../../engine/apply/context.js';

@@ -1,26 +1,7 @@
 /** Facts, steps and issue codes of the tunnel. */
 
-import type { DesiredTunnel } from '../../desired/types.js';
+import type { DesiredTunnel, TunnelConfig } from '../../desired/types.js';
 import type { PackageCommand } from '../../shell/packages.js';
-
-export interface TunnelPeer {
-  /** Absent for a host that the document no longer has. */
-  readonly host?: string;
-  /** Its public key; absent if an earlier step of the plan creates it. */
-  readonly key?: string;
-  readonly endpoint: string;
-  /** It has two while it moves to another one. */
-  readonly addresses: readonly string[];
-}
-
-/** A host's configuration, without its private key. */
-export interface TunnelConfig {
-  /** With the prefix length of their networks. */
-  readonly addresses: readonly string[];
-  readonly port: number;
-  readonly mtu: number;
-  readonly peers: readonly TunnelPeer[];
-}
 
 /** What WireGuard reports of a running tunnel. */
 export interface RunningTunnel extends Omit<TunnelConfig, 'peers'> {

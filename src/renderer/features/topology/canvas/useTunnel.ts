@@ -1,4 +1,5 @@
 import { isInTunnel } from '../../../../shared/live/encryption.js';
+import { allNodes } from '../../../../shared/topology/index.js';
 import { useDocument } from '../../../stores/document.js';
 import { useLive } from '../../../stores/live.js';
 
@@ -8,6 +9,6 @@ export function useTunnel(): boolean {
   return useLive(({ liveState }) => {
     if (!topology?.tunnel) return false;
     const members = liveState?.datacenters.flatMap(({ nodes }) => nodes) ?? [];
-    return members.length === 0 || isInTunnel(topology, members);
+    return members.length === 0 || isInTunnel(allNodes(topology), members);
   });
 }

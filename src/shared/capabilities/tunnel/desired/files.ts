@@ -1,7 +1,6 @@
 /** The tunnel's files on a host. */
 
-import type { DesiredFile } from '../../../desired/types.js';
-import type { TunnelConfig, TunnelPeer } from '../../../plan/capability-data/tunnel.js';
+import type { DesiredFile, TunnelConfig, TunnelPeer } from '../../../desired/types.js';
 import { canonicalNetwork } from '../../../values/index.js';
 
 export const TOOLS = 'wireguard-tools';

@@ -3,9 +3,9 @@
  * Once the agents have moved or left, it gets the last one, which is that of the document. Pure.
  */
 
-import type { DesiredNode } from '../../../desired/types.js';
+import type { DesiredNode, TunnelConfig, TunnelPeer } from '../../../desired/types.js';
 import { sha256Hex } from '../../../digest.js';
-import type { TunnelConfig, TunnelFacts, TunnelPeer } from '../../../plan/capability-data/tunnel.js';
+import type { TunnelFacts } from '../../../plan/capability-data/tunnel.js';
 import type { Facts, ReachableFacts } from '../../../plan/facts.js';
 import { digestAt } from '../../../plan/host/files.js';
 import { equal } from '../../../topology/compare.js';

@@ -1,7 +1,7 @@
 /** The tunnel before any agent changes, and after all have. */
 
+import type { TunnelConfig } from '../../../desired/types.js';
 import { lastSteps, type PlanBuilder } from '../../../plan/builder.js';
-import type { TunnelConfig } from '../../../plan/capability-data/tunnel.js';
 import { formerAddress } from '../../../plan/cluster/addresses.js';
 import { type Draft, nodeWorkOf } from '../../../plan/draft.js';
 import type { NodeWork } from '../../../plan/host/work.js';

@@ -1,8 +1,8 @@
 /** The tunnel's steps. */
 
-import type { DesiredFile, DesiredNode, DesiredTunnel } from '../../../desired/types.js';
+import type { DesiredFile, DesiredNode, DesiredTunnel, TunnelConfig } from '../../../desired/types.js';
 import type { Lane, PlanBuilder } from '../../../plan/builder.js';
-import type { TunnelConfig, TunnelFacts } from '../../../plan/capability-data/tunnel.js';
+import type { TunnelFacts } from '../../../plan/capability-data/tunnel.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import { addFileStep } from '../../../plan/host/file-step.js';
 import { APT_GET, aptInstall, dnfInstall } from '../../../shell/packages.js';
