@@ -107,7 +107,7 @@ module.exports = {
         '^src/shared/topology/',
         capability('document'),
         capabilityNames,
-        '^src/shared/(errors|doctor/codes)',
+        '^src/shared/(errors|doctor/codes|digest)',
         ground,
         ...npm('zod', 'yaml', 'diff', 'fastest-levenshtein'),
       ],

@@ -24,6 +24,7 @@ const LINUX = [
   'export/fail-closed',
   'export/resolver',
   'export/setup',
+  'export/tunnel',
   'firewall/bus',
   'host/exec',
   'host/round-trips',
@@ -87,7 +88,7 @@ const POSIX = [
 ];
 
 const BY_PROGRAM = {
-  shellcheck: ['export/export', 'export/resolver', 'export/setup', 'doctor/repairs'],
+  shellcheck: ['export/export', 'export/resolver', 'export/setup', 'export/tunnel', 'doctor/repairs'],
   busybox: PROGRAMS,
   fish: ['host/shell'],
   tcsh: ['host/shell'],

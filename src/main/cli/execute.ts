@@ -15,8 +15,9 @@ import { declined, EXIT } from './exit.js';
 import { confirmLostServices, type LostServiceOptions, refuseLostServices } from './lost-services.js';
 import { type Detail, furtherIssues, issueLines, planLines, planSummary } from './print/plan.js';
 import { ApplyProgress, summaryLines } from './print/progress.js';
+import { confirmWireguard, type InstallOptions, refuseWireguard } from './wireguard-consent.js';
 
-export interface ExecuteOptions extends LostServiceOptions, ClosingPortOptions {
+export interface ExecuteOptions extends LostServiceOptions, ClosingPortOptions, InstallOptions {
   readonly yes?: boolean;
   readonly breakLock?: boolean;
   readonly continuePast?: readonly string[];
@@ -151,6 +152,7 @@ export async function runChange(
       if (!show(planned)) return false;
       if (planned.applicable) refuseLostServices(planned.plan, options);
       if (planned.applicable) refuseClosingPorts(planned.plan, options);
+      if (planned.applicable) refuseWireguard(planned.plan, options);
       if (app.options.allowSecretReferences !== true) refuseNewHolders(planned.plan);
       if (planned.applicable) await execution.begins?.();
       run.begin(planned);
@@ -167,6 +169,7 @@ export async function runChange(
     const isAgreed =
       (await confirmLostServices(app, plan, options)) &&
       (await confirmClosingPorts(app, plan, options)) &&
+      (await confirmWireguard(app, plan, options)) &&
       (await execution.agrees?.(plan)) !== false &&
       (await app.confirm(question));
     if (!isAgreed) throw execution.objection?.(plan) ?? declined();

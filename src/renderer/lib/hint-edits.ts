@@ -76,6 +76,8 @@ export const HINT_EDITS: Readonly<Record<EditName, HintEdit>> = {
   'secure-on': values(msg`Secure the cluster`, { secure: true }),
   'secure-tls': onAgain('secure.tls'),
   'server-config': field('serverConfig'),
+  'tunnel-off': values(msg`Leave it unencrypted`, { tunnel: false }),
+  'tunnel-on': values(msg`Encrypt with a tunnel`, { tunnel: true }),
   'wan-services': turnOn('wanServices'),
   workdir: field('workdir'),
 };

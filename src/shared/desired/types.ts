@@ -198,6 +198,25 @@ export interface DesiredTunnel extends TunnelSettings {
   readonly ends: readonly { readonly host: string; readonly address: string; readonly endpoint: string }[];
 }
 
+export interface TunnelPeer {
+  /** Absent for a host that the document no longer has. */
+  readonly host?: string;
+  /** Its public key; absent if an earlier step of the plan creates it. */
+  readonly key?: string;
+  readonly endpoint: string;
+  /** It has two while it moves to another one. */
+  readonly addresses: readonly string[];
+}
+
+/** A host's configuration of WireGuard, without its private key. */
+export interface TunnelConfig {
+  /** With the prefix length of their networks. */
+  readonly addresses: readonly string[];
+  readonly port: number;
+  readonly mtu: number;
+  readonly peers: readonly TunnelPeer[];
+}
+
 export interface DesiredNode {
   readonly clusterId: string;
   readonly clusterName: string;

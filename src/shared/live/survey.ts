@@ -327,7 +327,7 @@ const publicService = z.object({
 export type PublicService = z.output<typeof publicService>;
 
 const tunnelState = z.object({
-  state: z.enum(['running', 'stopped']),
+  state: z.enum(['running', 'stopped', 'absent']),
   /** The hosts from which nothing arrives. */
   silent: list(name, 1000),
   port: number,

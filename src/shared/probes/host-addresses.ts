@@ -1,23 +1,13 @@
 /** The addresses at which other machines reach a host. They include claims of the document, so they never decide who is admitted. Pure. */
 import { outsideAddress } from '../topology/tunnel.js';
 import type { Host } from '../topology/types.js';
-import {
-  canonicalAddress,
-  isGuestInterface,
-  isIpAddress,
-  isLinkLocal,
-  isLoopback,
-  isPrivateAddress,
-} from '../values/index.js';
+import { canonicalAddress, isGuestInterface, isPublicAddress } from '../values/index.js';
 
 /** What the host itself reports. */
 interface Seen {
   readonly addresses: readonly { readonly interface: string; readonly address: string }[];
   readonly listeners: readonly { readonly protocol: string; readonly port: number }[];
 }
-
-export const isPublicAddress = (address: string): boolean =>
-  isIpAddress(address) && !isPrivateAddress(address) && !isLoopback(address) && !isLinkLocal(address);
 
 /** A gateway that forwards a port for SSH usually changes its number, or serves several hosts. */
 function isSshAddressOwn(host: Host, { listeners }: Seen, hosts: readonly Host[]): boolean {

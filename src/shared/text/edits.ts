@@ -54,6 +54,8 @@ export type EditName =
   | 'secure-on'
   | 'secure-tls'
   | 'server-config'
+  | 'tunnel-off'
+  | 'tunnel-on'
   | 'wan-services'
   | 'workdir';
 

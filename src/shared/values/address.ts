@@ -68,6 +68,10 @@ export function isPrivateAddress(text: string): boolean {
   );
 }
 
+/** Unlike {@link isGlobalAddress}, it includes the addresses of documentation. */
+export const isPublicAddress = (address: string): boolean =>
+  isIpAddress(address) && !isPrivateAddress(address) && !isLoopback(address) && !isLinkLocal(address);
+
 /**
  * Returns the canonical form of an address, as Consul and Linux print it (RFC 5952); for a host name, lower case without a trailing dot.
  * Always compare addresses in this form.

@@ -59,6 +59,7 @@ beforeAll(async () => {
   await operator.init(HOSTS.length, '--service-discovery');
   for (const [index, host] of HOSTS.entries()) operator.set(['hosts', index, 'advertise'], natAddress(host));
   await onRented(THIRD, `echo '{"bip": "172.18.0.1/16"}' >/etc/docker/daemon.json`);
+  operator.set(['tunnel'], false);
   await moveToProviders(OPEN, HOSTS);
 }, 600_000);
 

@@ -33,7 +33,9 @@ const { run, request } = containerExample();
 const apply = async (options: readonly string[], summary = GOOD): Promise<string> =>
   (await raftyard(['apply', document, ...options], fakeIo(), cluster({ facts, summary }))).stdout;
 
-beforeEach(() => writeFileSync(document, withDiscovery(serialiseTopology(topology))));
+const text = withDiscovery(serialiseTopology({ ...topology, tunnel: false }));
+
+beforeEach(() => writeFileSync(document, text));
 
 it('ends the apply that sets up service discovery with commands to try', async () => {
   expect((await apply(['--yes'])).split('\n').slice(-7)).toEqual([
@@ -48,7 +50,6 @@ it('ends the apply that sets up service discovery with commands to try', async (
 });
 
 it('names the resolver in the request if the hosts are busy', async () => {
-  const text = withDiscovery(serialiseTopology(topology));
   writeFileSync(document, setField(text, ['dns', 'restartDocker'], false));
   const busy = cluster({ facts: changed(facts, () => ({ workloads: ['db'] })), summary: GOOD });
   const { stdout } = await raftyard(['apply', document, '--yes'], fakeIo(), busy);

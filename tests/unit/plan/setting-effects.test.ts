@@ -88,7 +88,7 @@ const REQUIRES: Readonly<Record<string, Written>> = {
   'dns.restartDocker': { 'dns.containers': true, 'dns.resolver': true },
   'dns.localUpstream': { 'dns.resolver': true },
   'dns.shortNames': { 'dns.containers': true, 'dns.resolver': true },
-  'dns.fallback': { 'dns.resolver': true, registerContainers: true },
+  'dns.fallback': { 'dns.resolver': true, registerContainers: true, tunnel: false },
   'dns.watchdog': { 'dns.resolver': true },
   'dns.image': { 'dns.containers': true, 'dns.resolver': true },
   'dns.upstream': { 'dns.containers': true },

@@ -4,10 +4,15 @@ import { GOSSIP_PORT } from '../../../shared/consul/ports.js';
 import type { LocalAddressFacts } from '../../../shared/plan/capability-data/port-guard.js';
 import { formerAddress, hasAddress } from '../../../shared/plan/cluster/addresses.js';
 import { existingContainer } from '../../../shared/plan/host/compare.js';
-import { isPublicAddress } from '../../../shared/probes/host-addresses.js';
 import { isKnownAs, outsideAddress } from '../../../shared/topology/tunnel.js';
 import { defined } from '../../../shared/values/defined.js';
-import { canonicalAddress, isIpAddress, isLoopback, sameAddress } from '../../../shared/values/index.js';
+import {
+  canonicalAddress,
+  isIpAddress,
+  isLoopback,
+  isPublicAddress,
+  sameAddress,
+} from '../../../shared/values/index.js';
 import type { Sections } from '../../host/script-sections.js';
 import { readRoutes } from '../../probes/routes.js';
 import { readSshLogin } from '../../probes/ssh-port.js';

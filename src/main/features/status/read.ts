@@ -1,6 +1,7 @@
 import { encryptionOf } from '../../../shared/live/encryption.js';
 import { buildLiveState } from '../../../shared/live/state.js';
 import { type ClusterStatus, statusOf } from '../../../shared/live/status.js';
+import { allNodes } from '../../../shared/topology/index.js';
 import type { Topology } from '../../../shared/topology/types.js';
 import { type AccessContext, openCluster } from '../../engine/access/index.js';
 import { observe } from '../../engine/observe/index.js';
@@ -18,8 +19,9 @@ export async function status(
   };
   const { found } = await readPastChange(read, (one) => one.found.healthy || !waitsForChange, context.signal);
   const encrypted = encryptionOf(
-    topology,
+    allNodes(topology),
     found.datacenters.flatMap(({ nodes }) => nodes),
+    Boolean(topology.tunnel),
   );
   return { ...found, ...(encrypted && { encrypted }) };
 }

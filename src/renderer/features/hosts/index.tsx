@@ -2,6 +2,7 @@ import { Button } from '@mantine/core';
 import { useMemo, useState } from 'react';
 import { joinHosts } from '../../../shared/features/inventory/join-hosts.js';
 import { msg, plural } from '../../../shared/text/index.js';
+import { TUNNEL_DEFAULTS } from '../../../shared/topology/tunnel.js';
 import { attempt, notify } from '../../commands/notify.js';
 import { useSay } from '../../i18n/index.js';
 import { useDocument } from '../../stores/document.js';
@@ -35,15 +36,16 @@ function AddHostsDialog({ tab }: { readonly tab: SourceName }) {
     attempt(() => {
       const joining = hosts.map((host) => ({ ...shared, ...host }));
       useDocument.getState().edit((text) => joinHosts(text, joining));
+      const gainsTunnel = !value['tunnel'] && useDocument.getState().shown.value['tunnel'] === true;
       useUi.setState({ wantsFit: true });
       closeDialog();
-      notify(
-        plural(
-          hosts.length,
-          msg`1 host added. Choose Plan to deploy it.`,
-          msg`${hosts.length} hosts added. Choose Plan to deploy them.`,
-        ),
+      const added = plural(
+        hosts.length,
+        msg`1 host added. Choose Plan to deploy it.`,
+        msg`${hosts.length} hosts added. Choose Plan to deploy them.`,
       );
+      const rule = msg`An encrypted tunnel joins the hosts. Admit ${`${TUNNEL_DEFAULTS.port}/udp`} in their security groups.`;
+      notify(gainsTunnel ? msg`${added} ${rule}` : added);
     });
   };
   return (

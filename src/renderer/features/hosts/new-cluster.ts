@@ -1,4 +1,5 @@
 /** Turns the choices of the New cluster dialog into a document. Pure. */
+
 import { documentFromHosts, rolesOf } from '../../../shared/features/inventory/new-document.js';
 import { type Message, msg } from '../../../shared/text/index.js';
 import { discoveryObstacle } from '../../../shared/topology/discovery.js';
@@ -10,6 +11,7 @@ import {
   TEMPLATE_SERVERS,
   TopologyDocument,
 } from '../../../shared/topology/index.js';
+import { withNeededTunnel } from '../../../shared/topology/tunnel-choice.js';
 import { isImageReference, withoutTag } from '../../../shared/values/index.js';
 import { DEFAULT_IMAGE } from '../../../shared/versions/index.js';
 import type { EnteredHost } from './form.js';
@@ -52,7 +54,9 @@ export function documentOf(
     layout === 'automatic' && hosts.length > 0
       ? documentFromHosts({ ...settings, hosts })
       : fromTemplate(layout === 'automatic' ? 'three' : layout, { ...settings, addresses: hosts });
-  return hosts.some(({ jump }) => jump !== undefined) ? withJumps(text, entered.hosts) : text;
+  return withNeededTunnel(
+    hosts.some(({ jump }) => jump !== undefined) ? withJumps(text, entered.hosts) : text,
+  );
 }
 
 function withJumps(text: string, hosts: readonly EnteredHost[]): string {

@@ -1,9 +1,8 @@
 /** Finds out whether the rules of labeled ports refuse a caller. */
 
-import { isPublicAddress } from '../../probes/host-addresses.js';
 import { isClosedBy } from '../../probes/labeled-ports.js';
 import { msg, suggest } from '../../text/index.js';
-import { insideOf, ipFamily, isPrivateAddress } from '../../values/index.js';
+import { insideOf, ipFamily, isPrivateAddress, isPublicAddress } from '../../values/index.js';
 import type { HostSetup } from './evidence.js';
 import { type Place, type Problem, problemAt, type Space } from './network.js';
 

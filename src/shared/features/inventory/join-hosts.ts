@@ -1,4 +1,5 @@
 /** Adds hosts to a cluster that already has a document, each with a node. Pure. */
+
 import { groupBy } from '../../group-by.js';
 import {
   addDatacenter,
@@ -10,6 +11,7 @@ import {
   type Role,
   TopologyDocument,
 } from '../../topology/index.js';
+import { withNeededTunnel } from '../../topology/tunnel-choice.js';
 import { DEFAULT_DATACENTER, DEFAULT_SERVERS, rolesOf } from './new-document.js';
 
 export interface JoiningHost extends HostFields {
@@ -64,5 +66,5 @@ export function joinHosts(text: string, hosts: readonly JoiningHost[]): string {
   let joined = addHosts(text, hosts);
   for (const [name, group] of groupBy(members, ({ datacenter = first }) => datacenter))
     joined = joinDatacenter(joined, name, group);
-  return joined;
+  return withNeededTunnel(joined, text);
 }

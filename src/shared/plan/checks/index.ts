@@ -2,10 +2,9 @@
 
 import { hooks } from '../../capabilities/contract/index.js';
 import { groupBy } from '../../group-by.js';
-import { isPublicAddress } from '../../probes/host-addresses.js';
 import { keepCase, msg, nameList } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
-import { isGlobalAddress, sameAddress } from '../../values/index.js';
+import { isGlobalAddress, isPublicAddress, sameAddress } from '../../values/index.js';
 import { PLAN_PARTS } from '../capabilities.js';
 import { desiredOn } from '../discovered.js';
 import type { Facts } from '../facts.js';

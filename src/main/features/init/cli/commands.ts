@@ -13,6 +13,8 @@ import { firstOf, type Message, msg, plural } from '../../../../shared/text/inde
 import { SECRET_VALUE } from '../../../../shared/topology/fields.js';
 import { readTopology } from '../../../../shared/topology/index.js';
 import { show } from '../../../../shared/topology/text.js';
+import { tunnelOf } from '../../../../shared/topology/tunnel.js';
+import { withNeededTunnel, withTunnelChoice } from '../../../../shared/topology/tunnel-choice.js';
 import { defined } from '../../../../shared/values/defined.js';
 import type { App } from '../../../cli/app.js';
 import { writeNew } from '../../../cli/documents.js';
@@ -34,6 +36,8 @@ export interface InitOptions {
   readonly detectAdvertise?: boolean;
   readonly privateNetwork?: boolean;
   readonly serviceDiscovery?: boolean;
+  /** false: write `tunnel: false`. */
+  readonly tunnel?: boolean;
   readonly out?: string;
   readonly force?: boolean;
 }
@@ -92,7 +96,7 @@ export async function init(app: App, words: readonly string[], options: InitOpti
       .slice(0, 64)
       .trim() ||
       'consul');
-  const text = await withChosenDiscovery(app, options.serviceDiscovery, (discovery) =>
+  const written = await withChosenDiscovery(app, options.serviceDiscovery, (discovery) =>
     documentFromHosts({
       name,
       hosts,
@@ -102,12 +106,18 @@ export async function init(app: App, words: readonly string[], options: InitOpti
       ssh,
     }),
   );
+  const text = options.tunnel === false ? withTunnelChoice(written, false) : withNeededTunnel(written);
   const { topology, findings } = readTopology(text);
   // A key or password in place of a path must not reach a file.
   const secret = findings.find(({ code }) => code === SECRET_VALUE);
   if (secret !== undefined) throw new RaftyardError('usage', secret.message);
   if (out !== undefined) await writeNew(out, text, options.force === true);
   const valid = topology !== undefined;
+  const tunnel = topology && tunnelOf(topology);
+  if (tunnel !== undefined)
+    app.note(
+      msg`the hosts have public addresses, so a WireGuard tunnel joins them: admit ${`${tunnel.port}/udp`} in their security groups, or pass --no-tunnel`,
+    );
   const summary = understood(completed, options);
   if (app.json) {
     app.result<'init'>({

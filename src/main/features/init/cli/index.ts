@@ -40,6 +40,7 @@ export function addInitCommand(program: Command, act: Act): void {
         .template,
     )
     .option('--no-private-network', msg`Do not look for a private network`.template)
+    .option('--no-tunnel', msg`Do not join hosts at public addresses with an encrypted tunnel`.template)
     .option(
       '--service-discovery',
       msg`Let containers register themselves and find each other by name (default: ask in a terminal, otherwise off)`

@@ -21,7 +21,6 @@ import { currentDocument, outdatedError, parseSavedPlan } from '../saved-plan.js
 import { firstServiceLines } from './first-service.js';
 
 export interface ApplyCommandOptions extends ExecuteOptions, VaultOptions, LineageOptions {
-  readonly installDocker?: boolean;
   readonly adopt?: boolean;
   readonly exposeApi?: boolean;
   /** false: save no snapshot before servers are upgraded or their data is deleted. */

@@ -70,7 +70,14 @@ export function addApplyCommands(program: Command, act: Act): void {
     .option(...EXPOSE)
     .option(...LOSE_SERVICE)
     .option(...CLOSE_PORT)
-    .option('--install-docker', msg`First install Docker on the hosts that do not have it`.template)
+    .option(
+      '--install-docker',
+      msg`First install Docker on the hosts that do not have it; implies --install-wireguard`.template,
+    )
+    .option(
+      '--install-wireguard',
+      msg`Install wireguard-tools on the hosts whose tunnel needs it (--yes is not enough)`.template,
+    )
     .option(...ARCHIVE)
     .option(...CONTINUE_PAST)
     .option(...BREAK_LOCK)

@@ -30,7 +30,7 @@ export function addRotateCommand(program: Command, act: Act): void {
     .option('--ca', msg`Replace the CA and all certificates, with a rolling restart of the agents`.template)
     .option(
       '--all',
-      msg`After a leak, replace all tokens, the gossip key, the CA, and the passphrase that protects these secrets`
+      msg`After a leak, replace all tokens, the gossip key, the CA, the tunnel’s keys, and the passphrase that protects these secrets`
         .template,
     )
     .option(
