@@ -20,15 +20,15 @@ import { isAboutNodeNames } from '../../shared/plan/node-names.js';
 import type { Plan } from '../../shared/plan/types.js';
 import { quote } from '../../shared/shell/quote.js';
 import { withDocument } from '../../shared/text/actions.js';
-import { everyMessageWithHosts, type Hosts } from '../../shared/text/by-host.js';
+import type { Hosts } from '../../shared/text/by-host.js';
 import { hostsIn, type Language, type Message, msg, plural, type Text } from '../../shared/text/index.js';
-import { hostsOfNodes } from '../../shared/topology/index.js';
 import type { SshClientName, Topology } from '../../shared/topology/types.js';
 import type { ConnectorPrompts, Consent, HostKeyQuestion } from '../host/types.js';
 import type { ClusterOperations } from '../operations/cluster.js';
 import { fileError } from '../store/file-error.js';
 import { documentListener } from './document-listener.js';
 import { EXIT, exitCodeOf, InvalidTopology } from './exit.js';
+import { withHostNames } from './host-names.js';
 import type { Io } from './io.js';
 import { findingLine } from './print/findings.js';
 import { Screen } from './print/screen.js';
@@ -56,8 +56,6 @@ export interface CommonOptions extends VaultOptions {
 
 const WRITTEN_AT_ONCE = 256 * 1024;
 const NO_HOSTS: Hosts = new Map();
-/** These commands describe entries of documents, where a node has its own name. */
-const ABOUT_DOCUMENTS: ReadonlySet<Operation | undefined> = new Set([undefined, 'pull', 'history'] as const);
 
 export class App {
   readonly json: boolean;
@@ -108,15 +106,19 @@ export class App {
   }
 
   /** Notes a document that the command has read. @throws RaftyardError blocked or usage if its cluster cannot run the command */
-  readonly onDocument = (topology: Topology, file: string): void => {
+  readonly onDocument = (topology: Topology, file: string, hosts: Hosts): void => {
     const offers = offersOf(topology);
     this.documents.set(topology.id, file);
-    const namesHosts = this.documents.size === 1 && !ABOUT_DOCUMENTS.has(this.operation);
-    this.#hosts = namesHosts ? hostsOfNodes(topology) : NO_HOSTS;
+    this.#hosts = this.documents.size === 1 ? hosts : NO_HOSTS;
     if (this.operation !== undefined) requireOffered(this.operation, offers);
     // An adoption's hints are for the managed cluster, and a watch fits them to each of its clusters.
     if (this.operation !== 'adopt' && this.operation !== 'watch') this.#offers ??= offers;
   };
+
+  /** The hosts by which the output names nodes; none in JSON. */
+  get hosts(): Hosts {
+    return this.json ? NO_HOSTS : this.#hosts;
+  }
 
   /** Notes a plan that is about to be printed. */
   onPlan(plan: Plan): void {
@@ -129,7 +131,7 @@ export class App {
   /** Like `#fitted`, for text. If the command has read one document, the commands about it name it, and its nodes are named by their hosts. */
   readonly #readyToCopy = <T>(value: T): T => {
     const [file, ...others] = this.documents.values();
-    const fitted = everyMessageWithHosts(this.#fitted(value), this.#hosts);
+    const fitted = withHostNames(this.#fitted(value), this.#hosts, this.operation);
     return file === undefined || others.length > 0 ? fitted : withDocument(fitted, quote(file));
   };
 

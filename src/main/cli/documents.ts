@@ -1,9 +1,11 @@
 /** Reads topology documents for commands, and writes output files, overwriting only on request. */
+
 import { readFile, stat } from 'node:fs/promises';
 import { RaftyardError } from '../../shared/errors.js';
 import { msg } from '../../shared/text/index.js';
-import { readTopology } from '../../shared/topology/index.js';
+import { hostsOfUnmoved, readTopology } from '../../shared/topology/index.js';
 import type { Topology } from '../../shared/topology/types.js';
+import { asApplied } from '../engine/lineage/applied.js';
 import { withText } from '../engine/state/topology-of.js';
 import { writeFileAtomic } from '../store/atomic.js';
 import { fileError } from '../store/file-error.js';
@@ -15,7 +17,7 @@ import { InvalidTopology } from './exit.js';
 export function parseTopology(file: string, text: string): Topology {
   const { topology, findings } = readTopology(text);
   if (topology === undefined) throw new InvalidTopology(file, findings);
-  documentListener.getStore()?.(topology, file);
+  documentListener.getStore()?.(topology, file, hostsOfUnmoved(topology, asApplied(topology)));
   return withText(topology, text);
 }
 

@@ -3,6 +3,7 @@
 import {
   actionsOf,
   asName,
+  asNode,
   english,
   firstOf,
   type Message,
@@ -178,7 +179,7 @@ export function noteText(note: LookupNote): Message {
     case 'port-differs':
       return msg`port ${String(note.port)} may not reach this service, whose instances are registered with ${note.registered.map(String)}`;
     case 'check-labels':
-      return msg`${note.id} on ${note.node} fails its check. ${note.hint}`;
+      return msg`${note.id} on ${asNode(note.node)} fails its check. ${note.hint}`;
     case 'container-missing':
       return containerText(note);
     case 'more-containers':

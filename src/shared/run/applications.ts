@@ -1,6 +1,15 @@
 /** The lines of a run's summary about applications. */
 import { groupBy } from '../group-by.js';
-import { durationText, english, type Message, msg, nameList, plural, type Text } from '../text/index.js';
+import {
+  asName,
+  durationText,
+  english,
+  type Message,
+  msg,
+  nameList,
+  plural,
+  type Text,
+} from '../text/index.js';
 import type { ApplicationFinding, ApplySummary } from './types.js';
 
 const SHOWN = 10;
@@ -47,7 +56,7 @@ function linesOf(
 export const applicationWarnings = ({ applications, lostServices = [] }: ApplySummary): Message[] => [
   ...lostServices.map(
     ({ services, nodes }) =>
-      msg`No healthy instance of ${services} remained when ${nameList(nodes)} left the cluster.`,
+      msg`No healthy instance of ${asName(services)} remained when ${nameList(nodes)} left the cluster.`,
   ),
   ...(applications === undefined
     ? []

@@ -1,15 +1,6 @@
 /** Names the machines in a message by their hosts. Pure. */
 import type { Marked } from './kinds.js';
-import {
-  copyOf,
-  isList,
-  isMessage,
-  type Message,
-  type MessageValue,
-  mapMessages,
-  msg,
-  type Text,
-} from './message.js';
+import { copyOf, isList, isMessage, type Message, type MessageValue, msg, type Text } from './message.js';
 
 /** The host of each node. */
 export type Hosts = ReadonlyMap<string, string>;
@@ -45,26 +36,35 @@ function renamed<T extends Text>(text: T, hosts: Hosts, unmarked: (value: string
 export const byHost = <T extends Text>(text: T, hosts: Hosts): T | Message =>
   renamed(text, hosts, (value) => value);
 
-/** The names that Raftyard gives to nodes. Nothing else in a message is named like that. */
-const GENERATED_NAME = /^node\d+$/;
-
-/**
- * Like {@link byHost}, and also replaces any other value that is a node's name. A name that a user chose may be that of a service too, so
- * it stays beside its host: `docker03 (db)`. A message that names the host already needs no more.
- * @param service the service that the message is about, which may be named like a node
- */
-export function withHosts<T extends Text>(text: T, hosts: Hosts, service?: string): T | Message {
+/** Replaces marked nodes, and passes any other value that is a node's name to `unmarked`, unless the message names that host already. */
+function withUnmarked<T extends Text>(
+  text: T,
+  hosts: Hosts,
+  unmarked: (node: string, host: string) => string,
+): T | Message {
   const named = new Set(namesIn(byHost(text, hosts)));
   return renamed(text, hosts, (value) => {
     const host = hosts.get(value);
-    if (host === undefined || named.has(host) || value === service) return value;
-    return GENERATED_NAME.test(value) ? host : `${host} (${value})`;
+    return host === undefined || named.has(host) ? value : unmarked(value, host);
   });
 }
 
-/** Applies {@link withHosts} to every message in any data. */
-export const everyMessageWithHosts = <T>(data: T, hosts: Hosts): T =>
-  hosts.size === 0 ? data : (mapMessages(data, (message) => withHosts(message, hosts)) as T);
+/**
+ * Like {@link byHost}, and turns any other value that is a node's name into `docker01 (node1)`. The name stays, because it may be that of
+ * something else.
+ * @param service the service that the message is about, which may be named like a node
+ */
+export const withHosts = <T extends Text>(text: T, hosts: Hosts, service?: string): T | Message =>
+  withUnmarked(text, hosts, (node, host) => (node === service ? node : `${host} (${node})`));
+
+const GENERATED_NAME = /^node\d+$/;
+
+/**
+ * Like {@link byHost}, and also replaces the unmarked names that Raftyard gives to nodes. Only for the messages of plans and runs, which
+ * mark users' own names with `asName`.
+ */
+export const nodesByHost = <T extends Text>(text: T, hosts: Hosts): T | Message =>
+  withUnmarked(text, hosts, (node, host) => (GENERATED_NAME.test(node) ? host : node));
 
 interface Statement {
   readonly message: Message;

@@ -19,7 +19,7 @@ export const asNode = (names: MessageValue): Marked => asKind('node', names);
 /** Marks the names of nodes that are shown as "the agent on" their hosts. */
 export const asAgent = (names: MessageValue): Marked => asKind('agent', names);
 
-/** Marks the name of a node that its host’s name must not replace. */
+/** Marks a name that no host’s name may replace: a user’s own, or that of a node in a sentence about the name. */
 export const asName = (name: MessageValue): Marked => asKind('name', name);
 
 /** Returns whether a text has a value of this kind. */

@@ -17,6 +17,13 @@ export const hostsOfNodes = oncePer((topology: Topology): Hosts => {
   return topology.hosts.some(({ name }) => hosts.has(name)) ? new Map() : hosts;
 });
 
+/** Like {@link hostsOfNodes}, without the nodes that still run on another host than the document's. */
+export function hostsOfUnmoved(document: Topology, applied: Topology): Hosts {
+  const runsOn = new Map(nodesOf(applied).map(({ name, host }) => [name, host]));
+  const isUnmoved = (node: string, host: string): boolean => (runsOn.get(node) ?? host) === host;
+  return new Map([...hostsOfNodes(document)].filter(([node, host]) => isUnmoved(node, host)));
+}
+
 /** Returns the node that a user means by the name of a node or of its host. Any other name is returned as it is. */
 export function nodeMeant<Name extends string | undefined>(topology: Topology, name: Name): Name | string {
   const nodes = nodesOf(topology);

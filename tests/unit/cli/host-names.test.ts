@@ -1,7 +1,15 @@
 /** The command line names a machine by its host, and accepts that name for its node. */
+
 import { writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { hostsOfNodes, nodeMeant, serialiseTopology } from '../../../src/shared/topology/index.js';
+import { withHostNames } from '../../../src/main/cli/host-names.js';
+import { asNode, english, msg } from '../../../src/shared/text/index.js';
+import {
+  hostsOfNodes,
+  hostsOfUnmoved,
+  nodeMeant,
+  serialiseTopology,
+} from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { cluster, document, done, topology } from './fake-cluster.js';
 import { fakeIo, raftyard } from './fake-io.js';
@@ -39,4 +47,23 @@ it('prefers a node to a host of the same name, and then prints no host in place 
   expect(nodeMeant(crossed, 'docker02')).toBe('docker02');
   expect(nodeMeant(crossed, 'docker03')).toBe('node3');
   expect(hostsOfNodes(crossed).size).toBe(0);
+});
+
+it.each(['kv', 'containers', 'status', 'doctor'] as const)(
+  'keeps a user’s name that is like a node’s in %s',
+  (operation) => {
+    const message = msg`${'node2'} on ${asNode('node1')}`;
+    expect(english(withHostNames(message, hostsOfNodes(topology), operation))).toBe('node2 on docker01');
+  },
+);
+
+it('keeps the name of a node whose move is not applied yet', () => {
+  const moved = {
+    ...topology,
+    datacenters: topology.datacenters.map((datacenter) => ({
+      ...datacenter,
+      nodes: datacenter.nodes.map((node) => (node.name === 'node2' ? { ...node, host: 'docker04' } : node)),
+    })),
+  };
+  expect([...hostsOfUnmoved(moved, topology).keys()]).toEqual(['node1', 'node3']);
 });

@@ -5,7 +5,7 @@ import { problem } from '../../../src/shared/live/index.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
-import { withHosts } from '../../../src/shared/text/by-host.js';
+import { nodesByHost } from '../../../src/shared/text/by-host.js';
 import { english, msg, renderMessages } from '../../../src/shared/text/index.js';
 import { hostsOfNodes } from '../../../src/shared/topology/index.js';
 import { RELEASES_AS_OF } from '../../../src/shared/versions/index.js';
@@ -41,10 +41,10 @@ describe('plan', () => {
     const ran = await raftyard(['plan', document, '--verbose'], fakeIo(), cluster());
     expect(ran.code).toBe(0);
     const { steps } = planApply(topology, bare);
-    for (const { title } of steps) expect(ran.stdout).toContain(english(withHosts(title, hosts)));
+    for (const { title } of steps) expect(ran.stdout).toContain(english(nodesByHost(title, hosts)));
     const one = await raftyard(['plan', document, '--host', 'docker02'], fakeIo(), cluster());
     for (const { host, title } of steps)
-      if (host === 'docker02') expect(one.stdout).toContain(english(withHosts(title, hosts)));
+      if (host === 'docker02') expect(one.stdout).toContain(english(nodesByHost(title, hosts)));
     expect(one.stdout).not.toContain('Start server docker03');
     const detailed = await raftyard(['plan', document, '--detailed-exitcode'], fakeIo(), cluster());
     expect(detailed.code).toBe(2);

@@ -301,3 +301,26 @@ it('recreates neither of two servers for a third', () => {
   expect(stepsOfKind(plan, 'container-replace')).toEqual([]);
   expect(plan.issues.map(({ code }) => code)).not.toContain('at-next-re-creation');
 });
+
+it.each([
+  ['apply', 1],
+  ['restart', 0],
+] as const)(
+  'corrects the flags of a grown cluster’s first server after an unfinished %s: %i',
+  (operation, count) => {
+    const { containers } = deployed(servers(1))['docker01'] as ReachableFacts;
+    const facts = deployed(servers(3));
+    const work = [
+      {
+        run: 'r',
+        operation,
+        who: 'ann@laptop',
+        at: '2026-01-01T00:00:00Z',
+        hosts: [],
+        state: 'stopped' as const,
+      },
+    ];
+    const grown = { ...facts, docker01: { ...(facts['docker01'] as ReachableFacts), containers, work } };
+    expect(stepsOfKind(planApply(servers(3), grown), 'container-replace')).toHaveLength(count);
+  },
+);

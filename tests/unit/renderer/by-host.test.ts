@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { byHost, eventByHost } from '../../../src/renderer/lib/by-host.js';
 import { toJson } from '../../../src/shared/json.js';
-import { withHosts } from '../../../src/shared/text/by-host.js';
+import { nodesByHost, withHosts } from '../../../src/shared/text/by-host.js';
 import { asAgent, asName, asNode, english, msg, namesOr, suggest } from '../../../src/shared/text/index.js';
 
 const hosts = new Map([
@@ -44,17 +44,20 @@ it('keeps the service and the datacenters of an event', () => {
 });
 
 it.each([
-  [msg`${'node1'} has the ID of ${asNode('node2')}`, 'docker01 has the ID of docker02'],
-  [msg`${'node1'} is now named ${asName('node2')}`, 'docker01 is now named node2'],
+  [msg`${'node1'} has the ID of ${asNode('node2')}`, 'docker01 (node1) has the ID of docker02'],
   [msg`${'node1'} does not run on ${'docker01'}`, 'node1 does not run on docker01'],
   [msg`container ${'node1'} on ${asNode('node1')}`, 'container node1 on docker01'],
   [msg`the service ${'db'} is down`, 'the service db is down'],
   [msg`run \`consul force-leave ${'node1'}\``, 'run `consul force-leave node1`'],
   [msg`start it${suggest('app-rotate', 'node1')}`, 'start it (raftyard app rotate FILE node1)'],
-])('replaces a name that is not marked in: %s', (message, expected) => {
+])('adds the host to a name that is not marked in: %s', (message, expected) => {
   expect(english(withHosts(message, hosts, 'db'))).toBe(expected);
 });
 
-it('keeps a name that a user chose beside its host', () => {
-  expect(english(withHosts(msg`${'db'} is down`, hosts))).toBe('docker03 (db) is down');
+it.each([
+  [msg`Recreate ${'node1'}`, 'Recreate docker01'],
+  [msg`${asName('node2')} on ${'node1'}`, 'node2 on docker01'],
+  [msg`${'db'} on ${asNode('db')}`, 'db on docker03'],
+])('replaces the generated names of nodes in a plan’s message: %s', (message, expected) => {
+  expect(english(nodesByHost(message, hosts))).toBe(expected);
 });

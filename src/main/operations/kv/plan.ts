@@ -19,7 +19,7 @@ import {
   moving,
   packed,
 } from '../../../shared/live/key-transactions.js';
-import { type Message, type MessageValue, msg, nameList } from '../../../shared/text/index.js';
+import { asName, type Message, type MessageValue, msg, nameList } from '../../../shared/text/index.js';
 import { FILE_KINDS } from '../../../shared/user-files.js';
 import { importedKeys } from '../../consul/kv-import.js';
 import { flatMapInSlices, inSlices } from '../../lib/wait.js';
@@ -84,7 +84,7 @@ async function planDelete(keys: Keys, paths: readonly string[]): Promise<Draft> 
   const reading = await keys.read(scopeOf(paths));
   return {
     ...(await keys.planFor(reading, [...reading.stored.keys()].map(deleting))),
-    title: msg`Delete ${named(paths)}`,
+    title: msg`Delete ${asName(named(paths))}`,
     whole: paths,
     risks: rootRisks(paths, keys),
     missing: await missingOf(paths, reading),
@@ -133,14 +133,14 @@ async function planCopy(keys: Keys, given: readonly KeyPair[], move: boolean): P
   const copy = { whole, missing: await missingOf(whole, reading) };
   const locks = await lockWarnings(targets, reading);
   const parents = [...new Set(places.map(parentOf))];
-  const to = named(places.length === 1 ? places : parents);
+  const to = asName(named(places.length === 1 ? places : parents));
   if (!move) {
     const plan = await keys.planFor(reading, setting(targets));
     return {
       ...plan,
       ...copy,
       warnings: [...plan.warnings, ...locks],
-      title: msg`Copy ${named(whole)} to ${to}`,
+      title: msg`Copy ${asName(named(whole))} to ${to}`,
       source: digestOf(targets),
     };
   }
@@ -170,7 +170,9 @@ async function planCopy(keys: Keys, given: readonly KeyPair[], move: boolean): P
   append(inTransactions(keyChanges(emptied, reading.stored), names.separate));
   const renames =
     pairs.length === 1 && pairs.every((one) => one.to !== '' && parentOf(one.from) === parentOf(one.to));
-  const title = renames ? msg`Rename ${named(whole)} to ${to}` : msg`Move ${named(whole)} to ${to}`;
+  const title = renames
+    ? msg`Rename ${asName(named(whole))} to ${to}`
+    : msg`Move ${asName(named(whole))} to ${to}`;
   const warnings = [...completeness(reading.gap).warnings, ...names.warnings, ...locks];
   return { ...reading, ...copy, title, transactions, unchanged, warnings, refusal: names.refusal };
 }

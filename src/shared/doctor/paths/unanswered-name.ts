@@ -1,5 +1,5 @@
 /** Explains a name for which the catalog has no instance. */
-import { type Message, msg } from '../../text/index.js';
+import { asNode, type Message, msg } from '../../text/index.js';
 import type { HostSetup, Target } from './evidence.js';
 import { type Network, type Problem, problemAt } from './network.js';
 
@@ -15,19 +15,19 @@ function wordsFor({ name: asked, service = '' }: Target, instead: Instead): read
   switch (instead.kind) {
     case 'dotted':
       return [
-        msg`the service ${name} on ${nodes} has a dot in its name, so DNS looks for a service ${service} with the tag ${tag}`,
+        msg`the service ${name} on ${asNode(nodes)} has a dot in its name, so DNS looks for a service ${service} with the tag ${tag}`,
         msg`Register the service under a name of letters, digits and hyphens, and use that name.`,
       ];
     case 'tag':
       return [
         tags.length === 0
-          ? msg`${name} is registered on ${nodes}, but no instance has the tag ${tag}`
-          : msg`${name} is registered on ${nodes}, but no instance has the tag ${tag}, only ${tags}`,
+          ? msg`${name} is registered on ${asNode(nodes)}, but no instance has the tag ${tag}`
+          : msg`${name} is registered on ${asNode(nodes)}, but no instance has the tag ${tag}, only ${tags}`,
         msg`Give an instance that tag, or correct the name that the application uses.`,
       ];
     case 'similar':
       return [
-        msg`no service ${service} is registered, but ${name} is, on ${nodes}`,
+        msg`no service ${service} is registered, but ${name} is, on ${asNode(nodes)}`,
         msg`Correct the name in the application or in the registration. If ${name} is another service, start and register ${service}.`,
       ];
     case 'absent':

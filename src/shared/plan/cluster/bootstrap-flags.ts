@@ -23,8 +23,9 @@ const hasFlagsOfSingleServer = ({ node, existing }: NodeWork): boolean =>
 const becomesServer = ({ node, existing }: NodeWork): boolean =>
   node.role === 'server' && (existing === undefined || !runsServer(existing));
 
-/** The run that added a server may have ended before its last step. */
-const wasInterrupted = ({ facts }: NodeWork): boolean => openAmong(facts.work ?? []).length > 0;
+/** The apply that added a server may have ended before its last step. */
+const wasInterrupted = ({ facts }: NodeWork): boolean =>
+  openAmong(facts.work ?? []).some(({ operation }) => operation === 'apply');
 
 /** Without a named volume, a server returns with another ID, and two servers would then have no quorum. */
 const canBeRecreated = ({ node }: NodeWork): boolean =>

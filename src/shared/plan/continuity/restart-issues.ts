@@ -1,7 +1,7 @@
 /** What interrupting agents does to services and locks. */
 import { groupBy } from '../../group-by.js';
 import { gapOf, type Reading, visibleIn } from '../../reading.js';
-import { firstOf, type Message, type MessageValue, msg } from '../../text/index.js';
+import { asName, firstOf, type Message, type MessageValue, msg } from '../../text/index.js';
 import { durationMs } from '../../values/index.js';
 import type { PlanIssue } from '../types.js';
 import type { Interrupted } from './interruptions.js';
@@ -34,7 +34,7 @@ export function singleInstanceIssues(
   );
   return [
     ...[...groups].map(([how, all]): PlanIssue => {
-      const names = firstOf(all.map(({ service, node }) => msg`${service} on ${node}`));
+      const names = firstOf(all.map(({ service, node }) => msg`${asName(service)} on ${node}`));
       return {
         severity: how === 'kept' ? 'note' : 'warning',
         code: 'single-instance',

@@ -10,7 +10,7 @@ import {
   ruleTarget,
 } from '../../shell/firewall.js';
 import { commandLine } from '../../shell/quote.js';
-import { msg, rulesIn } from '../../text/index.js';
+import { asName, msg, rulesIn } from '../../text/index.js';
 import type { Lane } from '../builder.js';
 import type { ReachableFacts } from '../facts.js';
 import type { PlanIssue } from '../types.js';
@@ -100,7 +100,7 @@ export function addChains(lane: Lane, facts: ReachableFacts, kind = facts.firewa
       after:
         containers.length === 0
           ? msg`no container on this host publishes ports`
-          : msg`published ports work again for ${containers}`,
+          : msg`published ports work again for ${asName(containers)}`,
       risk: containers.length === 0 ? 'low' : 'medium',
       needsRoot: true,
       note: isBusy

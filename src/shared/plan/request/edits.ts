@@ -1,6 +1,6 @@
 /** Sentences for edits of settings and services. */
 import { groupBy } from '../../group-by.js';
-import { firstOf, type Message, msg, type Text } from '../../text/index.js';
+import { asName, firstOf, type Message, msg, type Text } from '../../text/index.js';
 import type { PendingChange } from '../../topology/pending-changes.js';
 import { entryText, type PrivateEntry, portOfEntry } from '../../topology/private-ports.js';
 import { openPortsOf } from '../../topology/public-ports.js';
@@ -84,7 +84,7 @@ export function servicePurposes(edits: readonly PendingChange[]): Purpose[] {
   return [...groupBy(services, ({ kind, id }) => `${kind} ${id}`).values()].flatMap((same) =>
     aboutAgents(
       same.map(({ node }) => node),
-      (nodes) => SERVICE_EDITS[same[0].kind](msg`service ${same[0].id}`, nodes),
+      (nodes) => SERVICE_EDITS[same[0].kind](msg`service ${asName(same[0].id)}`, nodes),
     ),
   );
 }

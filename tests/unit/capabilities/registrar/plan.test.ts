@@ -401,8 +401,9 @@ describe('the hosts by which redeploy names the nodes', () => {
     expect(step?.action).toHaveProperty(['container', 'command'], expect.arrayContaining([hosts]));
   });
 
-  it('replace a registrar that knows wrong ones, but not one that knows none', () => {
+  it('replace a registrar that knows wrong ones, but not one that lacks some or all', () => {
     expect(kinds(planApply(on, knowingHosts('{"node3":"docker09"}')))).toEqual(['registrar-run']);
+    expect(kinds(planApply(on, knowingHosts('{"node1":"docker01","node9":"docker09"}')))).toEqual([]);
     expect(kinds(planApply(on, knowingHosts(undefined)))).toEqual([]);
   });
 });

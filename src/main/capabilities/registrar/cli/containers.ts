@@ -96,11 +96,14 @@ async function deregister(
   const node = nodeMeant(topology, options.node);
   if (node === undefined) throw new RaftyardError('usage', msg`--deregister requires --node`);
   app.requireConfirmable(yes, 'containers --deregister');
-  if (yes !== true && !(await app.confirm(msg`Deregister ${id} on ${node}?`))) throw declined();
+  if (yes !== true && !(await app.confirm(msg`Deregister ${id} on ${asNode(node)}?`))) throw declined();
   const cluster = await app.cluster();
   const { removed } = await cluster.run('deregister', topology, { node, id }, { signal: app.signal });
   if (app.json) app.result<'containers'>({ node, id, removed });
-  else app.out.line(removed ? msg`Deregistered ${id} on ${node}.` : msg`${node} has no instance ${id}.`);
+  else
+    app.out.line(
+      removed ? msg`Deregistered ${id} on ${asNode(node)}.` : msg`${asNode(node)} has no instance ${id}.`,
+    );
   return removed ? EXIT.good : EXIT.failed;
 }
 

@@ -1,6 +1,6 @@
 import { RaftyardError } from '../../../../shared/errors.js';
 import { maintenanceRisks } from '../../../../shared/live/index.js';
-import { type Message, msg, type Text } from '../../../../shared/text/index.js';
+import { asName, type Message, msg, type Text } from '../../../../shared/text/index.js';
 import { allNodes, nodeMeant } from '../../../../shared/topology/index.js';
 import type { App } from '../../../cli/app.js';
 import { loadTopology } from '../../../cli/documents.js';
@@ -48,7 +48,10 @@ export async function maintenance(app: App, file: string, options: MaintenanceOp
     : await cluster.run('maintenance', topology, { node, service, on, reason }, { signal });
   if (app.json) app.result<'maintenance'>({ node, on, ...(on ? { reason } : {}), ...done });
   else if (dryRun) app.notifyUnchanged();
-  else app.out.line(outcome(done.service === undefined ? node : msg`${done.service} on ${node}`, on, done));
+  else
+    app.out.line(
+      outcome(done.service === undefined ? node : msg`${asName(done.service)} on ${node}`, on, done),
+    );
   return EXIT.good;
 }
 

@@ -8,7 +8,7 @@ import type { Draft } from '../../../plan/draft.js';
 import { isStored } from '../../../plan/security/secrets.js';
 import type { QueriedServer } from '../../../plan/security/seen.js';
 import { commandLine } from '../../../shell/quote.js';
-import { type Message, msg, suggest } from '../../../text/index.js';
+import { asName, type Message, msg, suggest } from '../../../text/index.js';
 import type { Topology } from '../../../topology/types.js';
 import {
   applicationOfPolicy,
@@ -40,7 +40,7 @@ export function withdrawnServices(
 
 /** Formats instances as a list for messages. */
 const instanceTexts = (instances: readonly Registration[]): readonly Message[] =>
-  instances.map(({ id, node }) => msg`${id} on ${node}`);
+  instances.map(({ id, node }) => msg`${asName(id)} on ${node}`);
 
 /** Reports an overlap that is open after this plan, or that this plan ends, with the instances that depend on the previous token. */
 function reportOverlap(
@@ -122,7 +122,7 @@ export function addDeregistrations(
     builder.issue({
       severity: 'warning',
       code: 'application-services-left',
-      message: msg`Cannot reach the agents on ${unread}: instances of ${services} that ${application} registered there stay registered`,
+      message: msg`Cannot reach the agents on ${unread}: instances of ${asName(services)} that ${asName(application)} registered there stay registered`,
       hint: msg`Restore these agents first so that the instances can be deregistered.`,
     });
 }

@@ -7,7 +7,7 @@ import { ANY_PORT, OWN_ADDRESSES } from '../../../plan/closing-ports.js';
 import type { Draft } from '../../../plan/draft.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import type { PlanIssue, PortInUse } from '../../../plan/types.js';
-import { joinReasons, type Message, msg, nameList, offering } from '../../../text/index.js';
+import { asName, joinReasons, type Message, msg, nameList, offering } from '../../../text/index.js';
 import { entryText } from '../../../topology/private-ports.js';
 import { coversPort, portEntries, subtractPorts } from '../../../values/index.js';
 import type { PlannedHost } from '../../contract/plan.js';
@@ -110,7 +110,7 @@ function usersText(uses: readonly Use[]) {
   }));
   return joinReasons(
     [...groupBy(onHosts, ({ user }) => user)].map(
-      ([user, places]) => msg`${user} on ${nameList(places.map(({ host }) => host))}`,
+      ([user, places]) => msg`${asName(user)} on ${nameList(places.map(({ host }) => host))}`,
     ),
   );
 }
@@ -186,7 +186,7 @@ const addressIssues = (changes: readonly HostChange[]): PlanIssue[] =>
       code: 'labeled-address-closes',
       host,
       scope: direct,
-      message: msg`These labeled containers close to the internet at their own public addresses, also at ports that they do not publish: ${nameList(direct)}`,
+      message: msg`These labeled containers close to the internet at their own public addresses, also at ports that they do not publish: ${asName(nameList(direct))}`,
       hint: offering(
         msg`Ports 80 and 443 stay open, unless a closed port leads to them. To keep another open, add it to publicPorts.`,
         'public-ports',

@@ -62,7 +62,7 @@ export function settingsTemplate(topology: Topology, node: DesiredNode): string 
 
 /**
  * Returns the hosts by which `redeploy` names the nodes, as JSON; undefined if none is named differently. In a large cluster, a registrar
- * knows only its own, or each added node would replace all registrars.
+ * knows only its own, to keep plans small.
  */
 export function hostsKnownTo(topology: Topology, { node }: DesiredNode): string | undefined {
   const isLarge = topology.hosts.length > LARGE_CLUSTER;
@@ -71,6 +71,21 @@ export function hostsKnownTo(topology: Topology, { node }: DesiredNode): string 
   return known.length === 0
     ? undefined
     : JSON.stringify(Object.fromEntries(known.map((name) => [name, all.get(name)])));
+}
+
+/**
+ * Returns whether a registrar would name a node by a host that it no longer has. A node that it does not know is no reason to replace it,
+ * which would end its running redeploys.
+ * @param known what {@link hostsKnownTo} returned for it
+ */
+export function knowsWrongHost(topology: Topology, known = ''): boolean {
+  if (known === '') return false;
+  return topology.datacenters.some(({ nodes }) =>
+    nodes.some(({ name, host }) => {
+      const key = `${JSON.stringify(name)}:`;
+      return known.includes(key) && !known.includes(key + JSON.stringify(host));
+    }),
+  );
 }
 
 /**

@@ -19,7 +19,7 @@ import { makeParent, shownWrite } from '../../../shell/write-file.js';
 import { type Message, msg } from '../../../text/index.js';
 import type { Topology } from '../../../topology/types.js';
 import { resolverPaths } from '../../dns/desired/resolver.js';
-import { hostsKnownTo, registrarContainer, settingsTemplate } from '../desired/container.js';
+import { hostsKnownTo, knowsWrongHost, registrarContainer, settingsTemplate } from '../desired/container.js';
 import { drainFiles, enableDrain } from '../desired/drain.js';
 import { FORMER_REGISTRAR_IMAGE, registrarImage } from '../desired/image.js';
 import { drainUnit, HOSTS_LABEL, LAST_ANSWERS_LABEL, registrarPaths } from '../desired/paths.js';
@@ -74,9 +74,6 @@ function needOf({ topology, options }: Draft, current: Wanted, { node, facts }: 
     hostsKnownTo(topology, node),
   );
   const existing = ownRegistrar(node, facts);
-  // One that knows no hosts prints the names of nodes, which is no reason to replace it.
-  const knownHosts = existing?.labels[HOSTS_LABEL];
-  const namesWrongHosts = knownHosts !== undefined && knownHosts !== container.labels[HOSTS_LABEL];
   const digest = topology.secure.acl ? options.secrets?.digest(template) : sha256Hex(template);
   const file = fileAt(facts, paths.settings);
   const writes = file === undefined || file.sha256 !== digest || (file.mode & 0o777) !== SETTINGS_MODE;
@@ -87,7 +84,7 @@ function needOf({ topology, options }: Draft, current: Wanted, { node, facts }: 
   );
   const differs =
     otherImage ||
-    namesWrongHosts ||
+    knowsWrongHost(topology, existing?.labels[HOSTS_LABEL]) ||
     existing?.labels[CONFIG_LABEL] !== container.labels[CONFIG_LABEL] ||
     fileAt(facts, paths.program)?.sha256 !== program;
   if (existing?.running === true && !differs && !writes && !needsUnit) return undefined;

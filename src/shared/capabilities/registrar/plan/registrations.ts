@@ -1,7 +1,7 @@
 /** Says which registrations begin and end when a plan changes a host's registrar. */
 import type { ReachableFacts } from '../../../plan/facts.js';
 import type { PlanIssue } from '../../../plan/types.js';
-import { firstOf, type Message, msg, type Text } from '../../../text/index.js';
+import { asName, firstOf, type Message, msg, type Text } from '../../../text/index.js';
 import { reasonMessage } from '../labels/messages.js';
 import { containerOfService } from '../labels/ownership.js';
 import { USE_LABELS } from '../labels/variables.js';
@@ -71,7 +71,9 @@ export function registrationIssues(facts: ReachableFacts): PlanIssue[] {
   const changes = running.map(({ id, name, services, ignoresVariables }) => {
     const before = registeredAs(facts, id);
     const only = (names: readonly string[], others: readonly string[]): Message[] =>
-      names.flatMap((service) => (others.includes(service) ? [] : msg`${name} as ${service}{#registered}`));
+      names.flatMap((service) =>
+        others.includes(service) ? [] : msg`${asName(name)} as ${asName(service)}{#registered}`,
+      );
     return { name, ignoresVariables, begin: only(services, before), end: only(before, services) };
   });
   const beginning = changes.flatMap(({ begin }) => begin);
