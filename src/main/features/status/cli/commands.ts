@@ -1,5 +1,4 @@
 import { hasOnlySymptoms } from '../../../../shared/live/status.js';
-import { hostsOfNodes } from '../../../../shared/topology/index.js';
 import type { App } from '../../../cli/app.js';
 import { doctorAdvice } from '../../../cli/doctor-advice.js';
 import { loadTopology } from '../../../cli/documents.js';
@@ -26,7 +25,7 @@ export async function status(app: App, file: string, { detailedExitcode }: Statu
     topology,
     live.problems,
     live.datacenters.flatMap((one) => one.maintenance),
-    app.json ? undefined : hostsOfNodes(topology),
+    app.hosts,
   );
   const found: typeof live = {
     ...live,
