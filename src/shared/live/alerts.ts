@@ -14,7 +14,7 @@ import type { LiveProblem, LiveState } from './types.js';
 
 /** How long a problem must persist, or stay resolved, before an alert: longer than a leader election. */
 const SETTLED_MS = 5000;
-/** How long a symptom waits for a host whose own problem keeps changing. */
+/** Once a symptom has lasted this long, its host's problem need not settle. */
 const AWAITS_HOST_MS = 60_000;
 
 /** Changes since the last alert. */
@@ -224,14 +224,16 @@ export class Alerts {
         .filter((one) => isOfService(one) && names.answers(one) === false)
         .map(serviceKey);
     const gone = new Set(differing.filter((key) => hasLasted(key, SETTLED_MS)).flatMap(goneServices));
+    const awaitedBy = (key: string): string[] => (present.get(key) ?? []).flatMap(hostsOf).filter(isNew);
+    const overdueHosts = differing.filter((key) => hasLasted(key, AWAITS_HOST_MS)).flatMap(awaitedBy);
+    const hasSettled = (key: string): boolean => hasLasted(key, SETTLED_MS) || overdueHosts.includes(key);
     const due = differing.filter((key) => {
       if (goneServices(key).some((service) => gone.has(service))) return true;
-      const current = present.get(key) ?? [];
       // A symptom is told together with its host, whichever was seen first.
-      const awaited = current.flatMap(hostsOf).filter(isNew);
+      const awaited = awaitedBy(key);
       return awaited.length > 0
-        ? awaited.some((host) => hasLasted(host, SETTLED_MS)) || hasLasted(key, AWAITS_HOST_MS)
-        : hasLasted(key, SETTLED_MS) || current.some(isCrashOfWorker);
+        ? awaited.some(hasSettled)
+        : hasSettled(key) || present.get(key)?.some(isCrashOfWorker);
     });
     const healthy = !hasError(problems) && liveState.datacenters.every(({ leader }) => leader !== null);
     const isDue = due.length > 0 || (this.#owesHealth && healthy && !hasError(this.reported));

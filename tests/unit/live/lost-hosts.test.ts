@@ -131,6 +131,16 @@ it('causes one notification, although its worker ends first and Consul’s signs
   ]);
 });
 
+it('is told with a symptom that a slow reading saw long before it', () => {
+  const alerts = new Alerts();
+  const told = [shop(site('silent')), DEAD, DEAD].flatMap(
+    (seen, index) => alerts.next(liveStateOf(seen), index * 90_000, () => []) ?? [],
+  );
+  expect(told.map(({ began }) => began.map(({ code }) => code).slice(0, 2))).toEqual([
+    ['host-unreachable', 'site-down'],
+  ]);
+});
+
 it('still tells a site that fails later, and its return', () => {
   const alerts = alertsFor(shop(lost), shop(lost), DEAD, DEAD, shop(lost), shop(lost));
   expect(alerts.slice(1)).toMatchObject([
