@@ -129,7 +129,16 @@ describe('an unsecured agent on a public address', () => {
     const addresses = [{ interface: 'eth0', address: '10.0.0.1', private: true }];
     expect(opened(plain, bare)).toBe(0);
     expect(opened({ ...plain, privatePorts: ['consul'] }, withoutFirewall(bare))).toBe(0);
-    expect(opened(plain, withoutFirewall(bare, { addresses }))).toBe(0);
+    const hosts = plain.hosts.map((host, index) => {
+      const address = `10.0.0.${index + 1}`;
+      return { ...host, address, advertise: address };
+    });
+    expect(opened({ ...plain, hosts }, withoutFirewall(bare, { addresses }))).toBe(0);
+  });
+
+  it('is opened behind NAT too', () => {
+    const addresses = [{ interface: 'eth0', address: '10.0.4.11', private: true }];
+    expect(opened(plain, withoutFirewall(bare, { addresses }))).toBe(3);
   });
 
   it('is opened by stopping its firewall, but not by a change while it is open already', () => {

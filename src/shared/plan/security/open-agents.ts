@@ -2,17 +2,11 @@
 import { parseAgentCommand } from '../../consul/index.js';
 import { GOSSIP_PORT } from '../../consul/ports.js';
 import type { DesiredNode } from '../../desired/types.js';
+import { addressesOfHost, isPublicAddress } from '../../probes/host-addresses.js';
 import { msg } from '../../text/index.js';
 import { CLOSE_AGENT_HINT } from '../../text/open-agent.js';
 import { isUnsecured } from '../../topology/api.js';
-import {
-  CONSUL_ENTRY,
-  isGuestInterface,
-  isIpAddress,
-  isLoopback,
-  isPrivateAddress,
-  isUnspecified,
-} from '../../values/index.js';
+import { CONSUL_ENTRY, isIpAddress, isUnspecified } from '../../values/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { Draft } from '../draft.js';
 import type { ReachableFacts } from '../facts.js';
@@ -20,21 +14,20 @@ import { existingContainer } from '../host/compare.js';
 import { startsFirewall } from '../host/firewall-start.js';
 
 /** Returns the public addresses among those that an agent with these arguments listens on. Consul binds to all by default. */
-function publicAddresses(command: readonly string[], { addresses }: ReachableFacts): string[] {
+function publicAddresses(command: readonly string[], ofHost: readonly string[]): string[] {
   const bound = parseAgentCommand(command).findLast(({ name }) => name === 'bind')?.value ?? '';
-  if (isIpAddress(bound) && !isUnspecified(bound))
-    return isPrivateAddress(bound) || isLoopback(bound) ? [] : [bound];
-  return addresses.flatMap((one) => (one.private || isGuestInterface(one.interface) ? [] : one.address));
+  const isBound = isIpAddress(bound) && !isUnspecified(bound);
+  return (isBound ? [bound] : ofHost).filter(isPublicAddress);
 }
 
 /** An agent that is to be adopted has no container of ours, but listens already. */
-function isOpenNow(node: DesiredNode, facts: ReachableFacts): boolean {
+function isOpenNow(node: DesiredNode, facts: ReachableFacts, addresses: readonly string[]): boolean {
   const isPrivate = (facts.containerApi?.private?.installed?.consul.length ?? 0) > 0;
   if (isPrivate || facts.firewall.active) return false;
   const container = existingContainer(node, facts);
   return container === undefined
     ? facts.listeners.some(({ port }) => port === GOSSIP_PORT)
-    : publicAddresses(container.command, facts).length > 0;
+    : publicAddresses(container.command, addresses).length > 0;
 }
 
 const hasFirewallAfterwards = (node: DesiredNode, facts: ReachableFacts): boolean =>
@@ -44,8 +37,11 @@ export function openAgentIssues(builder: PlanBuilder, { topology, nodes, observe
   if (!isUnsecured(topology) || topology.privatePorts?.includes(CONSUL_ENTRY)) return;
   for (const node of nodes) {
     const facts = observed[node.host];
-    if (facts?.reachable !== true || hasFirewallAfterwards(node, facts) || isOpenNow(node, facts)) continue;
-    const [address] = publicAddresses(node.container.command, facts);
+    const host = topology.hosts.find(({ name }) => name === node.host);
+    if (facts?.reachable !== true || host === undefined || hasFirewallAfterwards(node, facts)) continue;
+    const addresses = addressesOfHost(host, facts, topology.hosts);
+    if (isOpenNow(node, facts, addresses)) continue;
+    const [address] = publicAddresses(node.container.command, addresses);
     if (address === undefined) continue;
     builder.issue({
       severity: 'confirm',
