@@ -3,22 +3,25 @@ import type Docker from 'dockerode';
 import { cleanField } from '../../shared/clean.js';
 import type { CoveringNetwork } from '../../shared/probes/covered-members.js';
 import { allNodes, wanAddress } from '../../shared/topology/create.js';
+import { isKnownAs, outsideAddress } from '../../shared/topology/tunnel.js';
 import type { Host, Topology } from '../../shared/topology/types.js';
-import { canonicalNetwork, insideOf, sameAddress } from '../../shared/values/index.js';
+import { canonicalNetwork, insideOf } from '../../shared/values/index.js';
 import { readRoutes } from './routes.js';
 import type { RunScript } from './unprompted.js';
 
 type Network = Docker.NetworkInspectInfo;
 
-/** Returns the addresses that a host's agent calls. Only servers call other datacenters. */
+/** Returns the addresses that a host's agent and its tunnel call. Only servers call other datacenters. */
 export function peersOf(topology: Topology, host: Host): { name: string; address: string }[] {
   const all = allNodes(topology);
   const own = all.find((one) => one.host.name === host.name);
   return all.flatMap(({ host: peer, node, datacenter }) => {
     if (own === undefined || peer.name === host.name) return [];
-    if (datacenter.name === own.datacenter.name) return { name: peer.name, address: peer.advertise };
     const areServers = node.role === 'server' && own.node.role === 'server';
-    return areServers ? { name: peer.name, address: wanAddress(peer) } : [];
+    const overWan = areServers ? [wanAddress(peer)] : [];
+    const ofAgent = datacenter.name === own.datacenter.name ? [peer.advertise] : overWan;
+    const ofTunnel = peer.tunnel === undefined ? [] : [outsideAddress(peer)];
+    return [...ofAgent, ...ofTunnel].map((address) => ({ name: peer.name, address }));
   });
 }
 
@@ -51,7 +54,7 @@ export async function readCoveringNetworks(
       const covered = inside.filter((_, index) => {
         const { device, source = '' } = routes[index] ?? {};
         // A bridge with the advertise address is the host's real network.
-        return device === deviceOf(network) && !sameAddress(source, host.advertise);
+        return device === deviceOf(network) && !isKnownAs(host, source);
       });
       if (covered.length > 0)
         found.push({

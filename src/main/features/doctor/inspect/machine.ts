@@ -3,9 +3,11 @@
 import { RaftyardError } from '../../../../shared/errors.js';
 import { failureOf } from '../../../../shared/live/evidence.js';
 import type { HostFacts } from '../../../../shared/live/inspection.js';
+import { isPublicAddress } from '../../../../shared/probes/host-addresses.js';
 import { visibleIn } from '../../../../shared/reading.js';
 import { SEARCH_PATH } from '../../../../shared/shell/quote.js';
 import { msg } from '../../../../shared/text/index.js';
+import { outsideAddress } from '../../../../shared/topology/tunnel.js';
 import { isIpAddress, isLoopback } from '../../../../shared/values/index.js';
 import { attempt } from '../../../consul/reading.js';
 import type { NodeLocation } from '../../../engine/agents/servers.js';
@@ -122,7 +124,12 @@ export async function readMachine(connection: HostConnection, signal: AbortSigna
     ...(await agentOfUnit(connection, unit['Id'] ?? '', all.get('hostname')?.[0] ?? '')),
     unit,
   }));
-  const { address } = connection.host;
+  const { address, unmanaged } = connection.host;
+  const onInterfaces = parseAddresses(all).map((one) => one.address);
+  // An apply has tested that NAT leads this address to the host.
+  const outside = outsideAddress(connection.host);
+  const isBehindNat =
+    unmanaged === undefined && isPublicAddress(outside) && ![address, ...onInterfaces].includes(outside);
   const firewall = all.get('firewall')?.[0];
   // While systemd tries to start Docker again and again, its socket accepts requests that nobody answers.
   const keepsFailing = ['activating', 'failed'].includes(all.get('docker-unit')?.[0] ?? '');
@@ -135,8 +142,9 @@ export async function readMachine(connection: HostConnection, signal: AbortSigna
     initAt: Math.round(bootedAt + (startMs(all.get('init')?.[0]) || 0)),
     facts: {
       addresses: [
-        ...parseAddresses(all).map((one) => one.address),
+        ...onInterfaces,
         ...(isIpAddress(address) && !isLoopback(address) ? [address] : []),
+        ...(isBehindNat ? [outside] : []),
       ],
       clockOffsetMs,
       firewall: firewall === 'firewalld' || firewall === 'ufw' ? firewall : undefined,
