@@ -58,6 +58,7 @@ beforeEach(afterEarlierTests);
 beforeAll(async () => {
   await operator.init(HOSTS.length, '--service-discovery');
   for (const [index, host] of HOSTS.entries()) operator.set(['hosts', index, 'advertise'], natAddress(host));
+  operator.set(['tunnel'], false);
   await onRented(THIRD, `echo '{"bip": "172.18.0.1/16"}' >/etc/docker/daemon.json`);
   operator.set(['tunnel'], false);
   await moveToProviders(OPEN, HOSTS);
@@ -74,7 +75,7 @@ describe('a host that cannot reach its own public address', () => {
     const { text } = await apply();
     expect(text).not.toMatch(/Set `?advertise/);
     expect(await localRoutes(HOME)).toContain(natAddress(HOME));
-    expect(await run('plan')).toMatchObject(saying(0, 'No changes'));
+    expect(await run('plan')).toMatchObject(saying(0, '0 changes'));
   }, 600_000);
 
   it('lets its containers and its checks reach a service at that address', async () => {
@@ -139,7 +140,7 @@ describe('Docker’s own addresses', () => {
       expect((await run('plan')).text).toContain(cause);
       const diagnosis = await run('doctor');
       expect(diagnosis).toMatchObject(saying(1, cause));
-      expect(diagnosis.text).not.toContain('gossip-blocked');
+      expect(diagnosis.text).not.toMatch(/gossip-blocked|advertise-unreachable/);
     } finally {
       await onRented(THIRD, 'docker network rm shop');
     }
@@ -159,6 +160,7 @@ describe('Docker’s own addresses', () => {
 
 describe('an expected service', () => {
   const BLOCKED = 'cannot connect to';
+  const EXPECTED = [{ service: 'db' }, { service: 'web', instances: 2 }];
 
   /** Runs `status` again and again while `work` runs, and expects no blocked instance. */
   async function expectNoAlarmDuring(work: () => Promise<unknown>): Promise<void> {
@@ -175,7 +177,7 @@ describe('an expected service', () => {
   }
 
   it('is not up if no other host connects to it', async () => {
-    operator.set(['expect'], ['db', { service: 'web', instances: 2 }]);
+    operator.set(['expect'], EXPECTED);
     await expect.poll(status, SOON).toMatchObject(saying(0, '2 of 2 services up'));
     await Promise.all(HOSTS.map((host) => admit(host, CONSUL_PORTS)));
     const found = await status();
@@ -212,7 +214,10 @@ describe('an expected service', () => {
     );
     operator.set(['datacenters', 0, 'nodes', 0, 'services'], services);
     await apply();
-    operator.set(['expect'], ['db', { service: 'web', instances: 2 }, 'local', 'datagrams', 'logs']);
+    operator.set(
+      ['expect'],
+      [...EXPECTED, ...['local', 'datagrams', 'logs'].map((service) => ({ service }))],
+    );
     await expect.poll(status, SOON).toMatchObject(saying(0, '5 of 5 services up'));
   });
 

@@ -31,7 +31,10 @@ export const CONSUL_PORTS: readonly GroupRule[] = ['tcp/8300:8302', 'udp/8301:83
 /** Returns the public address of a host. None of its interfaces has it. */
 export const natAddress = (host: string): string => internetAddresses(host)[0];
 
-const namespace = (name: string): string => `${bridgeName(range.name)}-${name}`;
+/** Its name depends on the home directory, which a test may change while a command runs. */
+const BRIDGE = bridgeName(range.name);
+
+const namespace = (name: string): string => `${BRIDGE}-${name}`;
 const INTERNET = namespace('internet');
 const OUTSIDE = namespace('outside');
 const entering = (space: string): string => `--net=/run/netns/${space}`;
@@ -128,7 +131,7 @@ async function plugIn(host: string): Promise<void> {
     await run(`nsenter -n -t ${State.Pid} ip -j link show eth0`),
   );
   const links: { ifindex: number; ifname: string }[] = JSON.parse(
-    await run(`ip -j link show master ${bridgeName(range.name)}`),
+    await run(`ip -j link show master ${BRIDGE}`),
   );
   const farEnd = links.find(({ ifindex }) => ifindex === own?.link_index);
   if (farEnd === undefined) throw new Error(`${host} has no link to the range's network`);
@@ -168,14 +171,14 @@ export const setHairpin = (host: string, isOn: boolean): Promise<string> =>
   atProvider(host, `iptables -R hairpin 1 -j ${isOn ? 'ACCEPT' : 'DROP'}`);
 
 /** Returns the name of the provider's link on the range's network. Such a name has at most 15 characters. */
-const rangeLink = (host: string): string => `${bridgeName(range.name).slice(0, 12)}-${host.slice(-2)}`;
+const rangeLink = (host: string): string => `${BRIDGE.slice(0, 12)}-${host.slice(-2)}`;
 
 async function createProvider(host: string): Promise<void> {
   const [endpoint] = Object.values((await inspect(host)).NetworkSettings.Networks);
   if (endpoint === undefined) throw new Error(`${host} is not running`);
   // With the host's MAC address, this computer's ARP cache stays right.
   await run(`${onInternet(host, natAddress(host))}
-ip link add ${rangeLink(host)} up master ${bridgeName(range.name)} type veth peer name range address ${endpoint.MacAddress} netns ${namespace(host)}`);
+ip link add ${rangeLink(host)} up master ${BRIDGE} type veth peer name range address ${endpoint.MacAddress} netns ${namespace(host)}`);
   await atProvider(
     host,
     `${translation(host, endpoint.IPAddress)}\nip addr add ${endpoint.IPAddress}/24 dev range; ip link set range up`,
