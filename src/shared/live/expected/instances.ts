@@ -12,7 +12,7 @@ import { type Candidate, isInDns } from '../names/verdict.js';
 import { redeploysIn } from '../redeploys.js';
 import { nodesBeingChanged } from '../rules/being-changed.js';
 import type { CrashedWorker } from '../types.js';
-import { blockedIn, blockedText } from './blocked.js';
+import { blockedIn } from './blocked.js';
 import type { ExpectedContainer } from './evidence.js';
 
 interface JudgedContainer extends Pick<ExpectedContainer, 'isLabeled'> {
@@ -25,8 +25,8 @@ interface JudgedContainer extends Pick<ExpectedContainer, 'isLabeled'> {
 export interface Lacking {
   readonly node: string;
   readonly container?: JudgedContainer;
-  /** Present if it passes its checks, but no other host connects to it. */
-  readonly blocked?: Message;
+  /** It passes its checks, but no other host connects to it. */
+  readonly isBlocked?: boolean;
   readonly isInMaintenance: boolean;
   readonly isBeingChanged: boolean;
 }
@@ -151,7 +151,7 @@ export function tallyOf(
       .filter(
         ({ node, id, isReached }) => !isReached && serving.some((one) => one.node === node && one.id === id),
       )
-      .map((instance) => ({ ...lackingOn(instance.node), blocked: blockedText(instance) }));
+      .map(({ node }) => ({ ...lackingOn(node), isBlocked: true }));
     return {
       ...common,
       healthy: serving.length - unreached.length,

@@ -1,4 +1,5 @@
 /** Judges an expected service by what its datacenters have of it, and adds a shortfall to the verdict on its names. Pure. */
+import { msg } from '../../text/index.js';
 import type { ExpectedService } from '../../values/expected.js';
 import { works } from '../failure.js';
 import type { NameVerdict } from '../names/types.js';
@@ -12,6 +13,8 @@ export interface JudgedService {
   /** Of the datacenters whose catalogs could be read. */
   readonly tallies: readonly Tally[];
 }
+
+const BLOCKED = msg`an instance passes its checks, but no other host can connect to it`;
 
 const sumOf = (tallies: readonly Tally[], count: (tally: Tally) => number): number =>
   tallies.reduce((sum, tally) => sum + count(tally), 0);
@@ -68,7 +71,7 @@ export function withShortfall(
   ];
   const lacking = tallies.flatMap((tally) => (tally.datacenter === datacenter ? tally.lacking : []));
   const idle = lacking.find(({ container }) => container && !works(container.condition))?.container;
-  const cause = idle?.fault ?? lacking.find(({ blocked }) => blocked !== undefined)?.blocked;
+  const cause = idle?.fault ?? (lacking.some(({ isBlocked }) => isBlocked) ? BLOCKED : undefined);
   return {
     datacenter,
     service: verdict?.service ?? entry.service,
