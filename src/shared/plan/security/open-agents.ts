@@ -2,11 +2,11 @@
 import { parseAgentCommand } from '../../consul/index.js';
 import { GOSSIP_PORT } from '../../consul/ports.js';
 import type { DesiredNode } from '../../desired/types.js';
-import { addressesOfHost, isPublicAddress } from '../../probes/host-addresses.js';
+import { addressesOfHost } from '../../probes/host-addresses.js';
 import { msg } from '../../text/index.js';
 import { CLOSE_AGENT_HINT } from '../../text/open-agent.js';
 import { isUnsecured } from '../../topology/api.js';
-import { CONSUL_ENTRY, isIpAddress, isUnspecified } from '../../values/index.js';
+import { CONSUL_ENTRY, isIpAddress, isPublicAddress, isUnspecified } from '../../values/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { Draft } from '../draft.js';
 import type { ReachableFacts } from '../facts.js';

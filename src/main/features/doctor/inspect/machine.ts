@@ -3,12 +3,11 @@
 import { RaftyardError } from '../../../../shared/errors.js';
 import { failureOf } from '../../../../shared/live/evidence.js';
 import type { HostFacts } from '../../../../shared/live/inspection.js';
-import { isPublicAddress } from '../../../../shared/probes/host-addresses.js';
 import { visibleIn } from '../../../../shared/reading.js';
 import { SEARCH_PATH } from '../../../../shared/shell/quote.js';
 import { msg } from '../../../../shared/text/index.js';
 import { outsideAddress } from '../../../../shared/topology/tunnel.js';
-import { isIpAddress, isLoopback } from '../../../../shared/values/index.js';
+import { isIpAddress, isLoopback, isPublicAddress } from '../../../../shared/values/index.js';
 import { attempt } from '../../../consul/reading.js';
 import type { NodeLocation } from '../../../engine/agents/servers.js';
 import { LINES_FUNCTION, sections } from '../../../host/script-sections.js';
