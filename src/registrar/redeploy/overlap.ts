@@ -1,6 +1,8 @@
 /** The steps of `--start-first`, with which the command adds containers beside the old ones. The caller's Docker removes either. */
 import { containerName } from '../../shared/capabilities/registrar/labels/ports.js';
 import type { InspectedContainer as Container } from '../../shared/capabilities/registrar/labels/types.js';
+import { Alarm } from '../alarm.js';
+import { messageOf } from '../http.js';
 import type { Run } from './host.js';
 import { isUndecided } from './instances.js';
 import { Failure, type Reading } from './reader.js';
@@ -19,6 +21,8 @@ import {
   replacedBy,
 } from './successors.js';
 import { SYNC_MS } from './turn.js';
+
+const RETRY_MS = 1000;
 
 /** A failure after which the old containers serve as before. */
 export class Undone extends Failure {}
@@ -109,8 +113,22 @@ export class Overlap {
     return { added: now.filter(this.#isAdded), kept: this.old.filter(stays), gone };
   }
 
-  /** Asks Docker itself, because the registrar may not have heard of a container yet, and forgets those that have stopped. */
+  /** A busy Docker can hold an inspection for longer than one request may take. @throws Failure */
   async #containers(): Promise<Container[]> {
+    const { caller, request } = this.run;
+    const deadline = performance.now() + request.timeoutMs;
+    for (; ; await new Alarm().sleep(RETRY_MS)) {
+      caller.signal.throwIfAborted();
+      try {
+        return await this.#inspect();
+      } catch (error) {
+        if (performance.now() > deadline) throw new Failure(`Docker cannot be read: ${messageOf(error)}.`);
+      }
+    }
+  }
+
+  /** Asks Docker itself, because the registrar may not have heard of a container yet, and forgets those that have stopped. */
+  async #inspect(): Promise<Container[]> {
     const { host, request } = this.run;
     const running = await Promise.all((await host.engine.list()).map(({ Id }) => host.engine.inspect(Id)));
     const all = [...running.flatMap((found) => found ?? []), ...(await stoppedContainers(this.run))];

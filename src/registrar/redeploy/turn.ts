@@ -117,6 +117,8 @@ class Wait {
     const leaving = this.run.request.startFirst ? [] : serving;
     const last = leaving.filter((survey) => healthyElsewhere(survey).length === 0);
     const needsRepair = last.length > 0 && !this.run.request.last;
+    const isOnlyNode = this.otherNodes?.length === 0;
+    if (needsRepair && isOnlyNode) throw new Failure(...singleHostAdvice(last, reading.view.running));
     const isUnattended = needsRepair && place.turn === undefined;
     const isRepairOverdue = this.#staysUnrepaired(isUnattended);
     const isWorthTelling = this.#staysAlone(isUnattended);
@@ -125,7 +127,6 @@ class Wait {
     const protect = leaving.filter((survey) => !last.includes(survey));
     if (!needsRepair) return peers.areReliable(protect) ? { reading, protect, last, peers } : undefined;
 
-    if (this.otherNodes?.length === 0) throw new Failure(...singleHostAdvice(last, reading.view.running));
     const advice = lastInstanceAdvice(last, this.run.host.sightings, this.otherNodes);
     if (isRepairOverdue)
       throw new Failure(

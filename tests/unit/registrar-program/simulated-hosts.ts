@@ -57,6 +57,7 @@ export class SimulatedHost {
   entries: HealthEntry[] = [];
   stopped: InspectedContainer[] = [];
   refusesRemoval = false;
+  isDockerBusy = false;
   /** The output of each check. */
   output = 'said';
   /** Plays the web servers that this host asks, also those of other hosts. */
@@ -108,7 +109,10 @@ export class SimulatedHost {
       deafPorts: new Set(),
       engine: {
         inspect: async (id) => [...this.#containers.values(), ...this.stopped].find(({ Id }) => Id === id),
-        list: async () => [...this.#containers.values()].map(({ Id }) => ({ Id })),
+        list: async () => {
+          if (this.isDockerBusy) throw new Error('no response');
+          return [...this.#containers.values()].map(({ Id }) => ({ Id }));
+        },
         listStopped: async () => this.stopped.map(({ Id }) => ({ Id })),
       },
       requestCheck: (check) => this.respond(check),

@@ -108,6 +108,16 @@ describe('a good release', () => {
     expect(call.text).toContain('docker stop web-1 && docker rm web-1');
   });
 
+  it('waits for a Docker that is busy after the command', async () => {
+    const call = release(() => {
+      add('web:2');
+      host.isDockerBusy = true;
+    });
+    await passAnswering(12);
+    host.isDockerBusy = false;
+    expect([(await ended(call)).code, host.names]).toEqual([0, ['web-2']]);
+  });
+
   it('takes turns with another host', async () => {
     const other = catalog.add();
     add('web:1', inCompose('shop'), other);
