@@ -1,8 +1,9 @@
 #!/usr/bin/env node
 /**
  * npm run bench [-- --rounds N] [--only PART] [--sizes N,N] [--consul FILE] [--registrator FILE] [--caddy FILE] [--traefik FILE]
- * [--haproxy FILE] [--against CHECKOUT] [--keep]: runs the PARTS below, each figure beside its comparison, on a practice range of its own.
+ * [--haproxy FILE] [--rollout FILE] [--against CHECKOUT] [--keep]: runs the PARTS below, each figure beside its comparison, on a practice range of its own.
  * Five rounds or more write the results to docs, unless --sizes replaces the numbers of hosts of `planning` or `fleet`.
+ * With --rollout, `one-host` also measures that copy of the script docker-rollout.
  * With --against, `idle-window` takes turns with the app of another checkout, which must be built.
  * Targets, ratios and breakdowns are printed to the terminal only. Exit code 1 when one is missed.
  */
@@ -58,6 +59,7 @@ function options() {
         caddy: { type: 'string' },
         traefik: { type: 'string' },
         haproxy: { type: 'string' },
+        rollout: { type: 'string' },
         consul: { type: 'string', multiple: true, default: [] },
       },
     });
@@ -70,6 +72,8 @@ function options() {
       !statSync(values.registrator, { throwIfNoEntry: false })?.isFile()
     )
       throw new Error('--registrator is the file of a registrator program for Linux');
+    if (values.rollout !== undefined && !statSync(values.rollout, { throwIfNoEntry: false })?.isFile())
+      throw new Error('--rollout is the file of the script docker-rollout');
     const sizes = values.sizes
       ?.split(',')
       .map(Number)
@@ -86,7 +90,7 @@ function options() {
     return { ...values, only, sizes, rounds: Number(values.rounds), keep: values.keep === true };
   } catch (error) {
     throw new Stop(
-      `${error.message}\nUsage: npm run bench [-- --rounds N] [--only PART] [--sizes N,N] [--consul FILE] [--registrator FILE] [--caddy FILE] [--traefik FILE] [--haproxy FILE] [--against CHECKOUT] [--keep]`,
+      `${error.message}\nUsage: npm run bench [-- --rounds N] [--only PART] [--sizes N,N] [--consul FILE] [--registrator FILE] [--caddy FILE] [--traefik FILE] [--haproxy FILE] [--rollout FILE] [--against CHECKOUT] [--keep]`,
     );
   }
 }
@@ -115,6 +119,10 @@ const PARTS = {
   async redeploy(hostsOf, _folder, rounds) {
     const hosts = await hostsOf(3);
     return (await import('./lib/redeploy.mjs')).redeployPart(hosts, givenImage(hosts), rounds);
+  },
+  async 'one-host'(hostsOf, _folder, rounds, _rangeTopology, given) {
+    const hosts = await hostsOf(1);
+    return (await import('./lib/one-host.mjs')).oneHostPart(hosts, givenImage(hosts), rounds, given);
   },
   async quorum(hostsOf, _folder, rounds, rangeTopology) {
     const hosts = await hostsOf(3);

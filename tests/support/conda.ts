@@ -6,6 +6,7 @@ import { promisify } from 'node:util';
 import { cachePath } from '../../src/main/range/paths.js';
 
 export const COMPOSE = 'docker-compose=5.5.1';
+export const CADDY = 'caddy=2.11.2';
 
 /**
  * Installs a package unless its file is already there; returns the path of that file.

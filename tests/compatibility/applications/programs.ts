@@ -8,7 +8,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, w
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { cachePath } from '../../../src/main/range/paths.js';
-import { condaFile } from '../../support/conda.js';
+import { CADDY, condaFile } from '../../support/conda.js';
 import { temporaryFolder } from '../../support/temporary.js';
 
 const SPRING = 'tests/compatibility/applications/spring';
@@ -102,7 +102,7 @@ const IMAGES = {
     sources: OTHER_CADDY === undefined ? [] : [OTHER_CADDY],
     build: async (root) => {
       await debian(root, 'libc6');
-      cpSync(OTHER_CADDY ?? (await conda('caddy=2.11.2')), join(root, 'usr/bin/caddy'));
+      cpSync(OTHER_CADDY ?? (await conda(CADDY)), join(root, 'usr/bin/caddy'));
     },
   },
   'traefik:v3': {
