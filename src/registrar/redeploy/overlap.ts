@@ -23,6 +23,8 @@ import {
 import { SYNC_MS } from './turn.js';
 
 const RETRY_MS = 1000;
+/** On a saturated disk, Docker can hold a container for over a minute. A short `--timeout` is meant for the checks, not for that. */
+const DOCKER_MS = 180_000;
 
 /** A failure after which the old containers serve as before. */
 export class Undone extends Failure {}
@@ -113,12 +115,11 @@ export class Overlap {
     return { added: now.filter(this.#isAdded), kept: this.old.filter(stays), gone };
   }
 
-  /** A busy Docker can hold an inspection for longer than one request may take. @throws Failure */
+  /** @throws Failure */
   async #containers(): Promise<Container[]> {
-    const { caller, request } = this.run;
-    const deadline = performance.now() + request.timeoutMs;
+    const deadline = performance.now() + DOCKER_MS;
     for (; ; await new Alarm().sleep(RETRY_MS)) {
-      caller.signal.throwIfAborted();
+      this.run.caller.signal.throwIfAborted();
       try {
         return await this.#inspect();
       } catch (error) {

@@ -108,12 +108,12 @@ describe('a good release', () => {
     expect(call.text).toContain('docker stop web-1 && docker rm web-1');
   });
 
-  it('waits for a Docker that is busy after the command', async () => {
+  it('waits for a Docker that is busy for longer than the timeout', async () => {
     const call = release(() => {
       add('web:2');
       host.isDockerBusy = true;
     });
-    await passAnswering(12);
+    await passAnswering(40);
     host.isDockerBusy = false;
     expect([(await ended(call)).code, host.names]).toEqual([0, ['web-2']]);
   });
