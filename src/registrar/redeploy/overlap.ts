@@ -10,6 +10,8 @@ import { retire } from './retire.js';
 import { stoppedContainers } from './similar-names.js';
 import {
   anonymousVolumeOf,
+  areProvenWithout,
+  areSiblings,
   containerNames,
   containersOf,
   createdAt,
@@ -18,6 +20,7 @@ import {
   isAmong,
   isOfCompose,
   leftoversIn,
+  oldOf,
   replacedBy,
 } from './successors.js';
 import { SYNC_MS } from './turn.js';
@@ -41,13 +44,19 @@ export class Overlap {
 
   /** Clears up after an interrupted run, and returns the reading before the command. @throws Failure */
   async begin(reading: Reading): Promise<Reading> {
-    const { caller, hold } = this.run;
+    const { host, caller, request, hold } = this.run;
     hold.enter('withdrawal');
-    // Compose would start a stopped container again. Any other may have been kept on purpose.
-    const found = (await this.#containers()).filter((one) => one.State?.Running || isOfCompose(one));
+    const all = await this.#containers();
+    const byService = request.services.map((name) => oldOf(containersOf(name, all, host.settings())));
+    const found = [...new Set(byService.flat())];
     const risks = found.flatMap((container) => dataRiskOf(container) ?? []);
     if (risks.length > 0) throw new Failure(...risks, 'Until then, redeploy without --start-first.');
-    const leftovers = leftoversIn(found, reading.surveys);
+    const leftovers = [...new Set(byService.flatMap((own) => leftoversIn(own, reading.surveys)))];
+    if (!areProvenWithout(leftovers, reading.surveys))
+      throw new Failure(
+        `An unfinished release has left two versions in ${containerNames(found).join(', ')}, and no HTTP check shows which one works.`,
+        'Keep one, and remove the other with "docker stop" and "docker rm".',
+      );
     for (const name of containerNames(leftovers)) caller.say(`${name} is left from an unfinished release.`);
     await retire(this.run, leftovers, reading);
     this.old = found.filter((container) => !leftovers.includes(container));
@@ -98,8 +107,9 @@ export class Overlap {
       await caller.showLog(container.Id);
     }
     const reading = await this.#read();
+    const own = added.filter((one) => kept.some((old) => areSiblings(old, one)));
     const takesVolumeAlong = (one: Container) => one.HostConfig?.AutoRemove && anonymousVolumeOf(one);
-    const removable = dispensableOf(added, reading.surveys).filter((one) => !takesVolumeAlong(one));
+    const removable = dispensableOf(own, reading.surveys).filter((one) => !takesVolumeAlong(one));
     await retire(this.run, removable, reading);
     return removable.length === added.length;
   }

@@ -10,6 +10,7 @@ import { logLines } from './logs.js';
 import { type Overlap, Undone } from './overlap.js';
 import { Failure, type Reading } from './reader.js';
 import { failingIn } from './release.js';
+import { NotRemoved } from './retire.js';
 import { Stops } from './stops.js';
 import { imageLines, mistakenName, type Outcome, warningsAbout } from './summary.js';
 import { isHidden, namesIn } from './survey.js';
@@ -101,6 +102,7 @@ export async function replace(
     if (!(error instanceof Failure)) throw error;
     const isTimeout = after !== undefined && error instanceof Timeout;
     const { lines } = isTimeout ? await withPathAdvice(run, error, after) : error;
+    if (error instanceof NotRemoved) throw error;
     const isUndone = await overlap?.undo().catch((cause: unknown) => run.caller.warn(messageOf(cause)));
     if (isUndone) throw new Undone(...lines);
     const failing = isTimeout ? after.surveys.flatMap(failingIn) : [];

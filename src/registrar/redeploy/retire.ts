@@ -9,6 +9,9 @@ import { containerNames, isAmong } from './successors.js';
 import { isListed, servingIn } from './survey.js';
 import { SYNC_MS } from './turn.js';
 
+/** The user must remove the containers. Nothing else may be removed meanwhile, or following that advice would leave none. */
+export class NotRemoved extends Failure {}
+
 /** Takes the containers out of DNS, and waits for their clients. @throws Failure if an instance that stays fails meanwhile */
 async function drain(run: Run, leaving: readonly InspectedContainer[], { surveys }: Reading): Promise<void> {
   const { host, caller, request, hold, reader } = run;
@@ -55,5 +58,6 @@ export async function retire(
   }
   const found = await Promise.all(leaving.map(({ Id }) => host.engine.inspect(Id)));
   const left = containerNames(found.flatMap((container) => container ?? [])).join(' ');
-  if (left !== '') throw new Failure(`The removal has failed. Run: docker stop ${left} && docker rm ${left}`);
+  if (left !== '')
+    throw new NotRemoved(`The removal has failed. Run: docker stop ${left} && docker rm ${left}`);
 }

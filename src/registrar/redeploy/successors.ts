@@ -13,7 +13,7 @@ export const composeLabel = ({ Config }: Container, key: string): string =>
 export const isOfCompose = (container: Container): boolean => composeLabel(container, 'project') !== '';
 
 /** Two containers without a project are siblings too. */
-const areSiblings = (a: Container, b: Container): boolean =>
+export const areSiblings = (a: Container, b: Container): boolean =>
   ['project', 'service'].every((key) => composeLabel(a, key) === composeLabel(b, key));
 
 const isSameVersion = (a: Container, b: Container): boolean =>
@@ -26,8 +26,18 @@ export const isAmong = (containers: readonly Container[], id: string): boolean =
 
 export const containerNames = (containers: readonly Container[]): string[] => containers.map(containerName);
 
-const passes = ({ Id }: Container, surveys: readonly Survey[]): boolean =>
-  surveys.flatMap(passingIn).some(({ container }) => container.id === Id);
+function passes({ Id }: Container, surveys: readonly Survey[]): boolean {
+  const own = surveys.flatMap(({ instances }) => instances).filter(({ container }) => container.id === Id);
+  return own.length > 0 && own.every((instance) => surveys.flatMap(passingIn).includes(instance));
+}
+
+/** Returns those that a release replaces. Compose would start a stopped replica again; any other may have been kept on purpose. */
+export function oldOf(containers: readonly Container[]): Container[] {
+  const running = containers.filter(({ State }) => State?.Running);
+  const isReplica = (container: Container): boolean =>
+    isOfCompose(container) && (running.length === 0 || running.some((one) => areSiblings(one, container)));
+  return containers.filter((container) => running.includes(container) || isReplica(container));
+}
 
 /** Returns the containers that were meant for a service, and their replicas in Compose, whose labels may be wrong. */
 export function containersOf(name: string, all: readonly Container[], options: MappingOptions): Container[] {
@@ -72,15 +82,30 @@ export function replacedBy(
 
 /**
  * Returns what an interrupted run has left. Only that gives a service of Compose two versions, of which the newest that works stays. The
- * other would fill the place of the next container, or be started again as if it were new.
+ * other would fill the place of the next container, or be started again as if it were new. Among several projects, the one that the
+ * command means is not known yet.
+ * @param containers those of one service
  */
 export function leftoversIn(containers: readonly Container[], surveys: readonly Survey[]): Container[] {
-  const ofCompose = containers.filter(isOfCompose);
-  const working = ofCompose.filter((one) => passes(one, surveys)).sort((a, b) => createdAt(b) - createdAt(a));
-  const hasKeptVersion = (container: Container): boolean =>
-    isSameVersion(container, working.find((one) => areSiblings(one, container)) ?? container);
-  const others = ofCompose.filter((container) => !hasKeptVersion(container));
-  return replacedBy(ofCompose.filter(hasKeptVersion), others, surveys);
+  const [best] = containers.filter((one) => passes(one, surveys)).sort((a, b) => createdAt(b) - createdAt(a));
+  if (best === undefined || !isOfCompose(best) || !containers.every((one) => areSiblings(one, best)))
+    return [];
+  const kept = containers.filter((one) => isSameVersion(one, best));
+  const others = containers.filter((one) => !kept.includes(one));
+  return replacedBy(kept, others, surveys);
+}
+
+/** Returns whether the clients of leftovers may rely on the other instances. Only a request shows at once that one can be reached. */
+export function areProvenWithout(leftovers: readonly Container[], surveys: readonly Survey[]): boolean {
+  const left = surveys.filter((survey) =>
+    servingIn(survey).some(({ container }) => isAmong(leftovers, container.id)),
+  );
+  return left.every((survey) =>
+    passingIn(survey).some(
+      ({ container, service }) =>
+        !isAmong(leftovers, container.id) && service.Checks.some(({ HTTP, GRPC }) => HTTP ?? GRPC),
+    ),
+  );
 }
 
 /** Returns those of the containers whose services are also served by a container that stays. */

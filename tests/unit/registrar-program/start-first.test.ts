@@ -105,7 +105,10 @@ describe('a good release', () => {
     host.refusesRemoval = true;
     const call = await ended(release(() => add('web:2')));
     expect([call.code, host.names]).toEqual([1, ['web-1', 'web-2']]);
-    expect(call.text).toContain('docker stop web-1 && docker rm web-1');
+    expect(call.text.match(/docker stop .*|Removing .*/g)).toEqual([
+      'Removing web-1.',
+      'docker stop web-1 && docker rm web-1',
+    ]);
   });
 
   it('waits for a Docker that is busy for longer than the timeout', async () => {
@@ -157,6 +160,11 @@ describe('a faulty release', () => {
     expect(call.text).toMatch(/log of web-2:\nlog \w{64}\n.*keeps its release/s);
   });
 
+  it('leaves what another project has created meanwhile', async () => {
+    await ended(release(() => [add('broken:2'), add('broken:2', inCompose('staging'))]));
+    expect(host.names).toEqual(['web-1', 'web-3']);
+  });
+
   it('is removed if its command fails', async () => {
     const call = await ended(
       release(() => {
@@ -205,6 +213,13 @@ describe('data', () => {
     host.change('web-1', fields);
     const call = await ended(release(() => add('web:2')));
     expect(call).toMatchObject({ code: 1, hasRun: false, text: expect.stringContaining(text) });
+  });
+
+  it('ignores a stopped container of another project', async () => {
+    add('web:1', inCompose('staging'));
+    host.change('web-2', ANONYMOUS);
+    host.stop('web-2');
+    expect([(await ended(release(() => add('web:2')))).code, host.names]).toEqual([0, ['web-2', 'web-3']]);
   });
 
   it('accepts a named volume', async () => {
@@ -278,10 +293,32 @@ describe('after a kill', () => {
     expect(await foundByNextRun()).toEqual([kept]);
   });
 
+  it('the next run refuses to rely on a newer version that lacks one of the services', async () => {
+    const both = { ...inCompose('shop'), SERVICE_80_NAME: 'web', SERVICE_81_NAME: 'api' };
+    host.ship('web-1', 'web:1', { labels: both, ports: { '80/tcp': 8001, '81/tcp': 9001 } });
+    add('web:2');
+    const call = await ended(release(() => add('web:3'), host, 'web,api'));
+    expect([call.code, call.hasRun, host.names]).toEqual([1, false, ['web-1', 'web-2']]);
+  });
+
   it('the next run removes a stopped old container, which Compose would start again', async () => {
     add('web:2');
     host.stop('web-1');
     expect(await foundByNextRun()).toEqual(['web-2']);
+  });
+
+  it('the next run leaves the two versions of another project', async () => {
+    add('web:1', inCompose('staging'));
+    add('web:2', inCompose('staging'));
+    await ended(release(() => add('web:3')));
+    expect(host.names).toEqual(['web-2', 'web-3', 'web-4']);
+  });
+
+  it('the next run refuses to rely on a newer version that only accepts connections', async () => {
+    add('web:2', { ...inCompose('shop'), SERVICE_CHECK_HTTP: '', SERVICE_CHECK_TCP: 'true' });
+    const call = await ended(release(() => add('web:3')));
+    expect([call.code, call.hasRun, host.names]).toEqual([1, false, ['web-1', 'web-2']]);
+    expect(call.text).toContain('two versions in web-1, web-2');
   });
 
   it('the next run does not guess among containers without a project', async () => {
