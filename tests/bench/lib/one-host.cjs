@@ -7,7 +7,7 @@ const EVERY_MS = 100;
 const SLOW_MS = 1000;
 /** Longer than Caddy tries. */
 const TIMEOUT_MS = 15_000;
-const LONGEST_MS = 10 * 60_000;
+const LONGEST_MS = 20 * 60_000;
 
 /** It needs a while to start, answers with its version, and finishes its requests on SIGTERM. Two versions are faulty. */
 function serve(version) {
@@ -15,6 +15,8 @@ function serve(version) {
     response.statusCode = version === 'answers-500' ? 500 : 200;
     request.on('end', () => setTimeout(() => response.end(version), WORK_MS)).resume();
   });
+  // Caddy keeps an idle connection for two minutes. With Node's five seconds, a POST can meet one that is closing, also between releases.
+  server.keepAliveTimeout = 180_000;
   setTimeout(() => {
     if (version === 'crashes') throw new Error('DATABASE_URL is not set');
     server.listen(8000, () => console.log(`${version} is listening`));

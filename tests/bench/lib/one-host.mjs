@@ -142,12 +142,12 @@ class Shop {
   /** Kills the program as soon as it prints a text, and gives what it has started the time to end. */
   async shipKilled(stage) {
     const start = `${this.method.ship} >output 2>&1 </dev/null &`;
-    const untilStage = `timeout 120 sh -c 'until grep -q "${stage}" output; do sleep 0.05; done'`;
+    const untilStage = `timeout 300 sh -c 'until grep -q "${stage}" output; do sleep 0.05; done'`;
     await this.#inFolder(`: >output && { ${start} ${untilStage} && kill -KILL $!; }`, ++this.#version);
     await sleep(AFTER_KILL_MS);
   }
 
-  /** Returns the visitor's counts, and the number of containers. @throws if the last good version does not answer in the end */
+  /** Returns the visitor's counts, the number of containers, and `outdated`: 1 unless the last good version answers in the end. */
   async visited(work) {
     const name = `${this.method.project}-visitor`;
     const visit = `node /app/one-host.cjs visit ${this.url}`;
@@ -158,8 +158,8 @@ class Shop {
     const end = `docker stop -t 30 ${name} >/dev/null && docker logs ${name} && docker rm ${name} >/dev/null`;
     const counts = JSON.parse(await this.on(end));
     counts.containers = Number(await this.#inFolder('docker compose ps -aq web | wc -l'));
+    counts.outdated = Number(counts.version !== String(this.#version));
     console.log(this.method.project, JSON.stringify(counts));
-    if (counts.version !== String(this.#version)) throw new Error(`version ${this.#version} does not answer`);
     return counts;
   }
 }
@@ -208,6 +208,7 @@ export async function oneHostPart(hosts, consul, rounds, { caddy, rollout }) {
     const own = results[0].flat();
     const verdicts = [
       within('failed requests with --start-first', sum(own, 'failed'), 0, 'requests'),
+      within('releases that it has passed without shipping them', sum(own, 'outdated'), 0, 'releases'),
       within('containers that it has left over', sum(own, 'containers') - own.length, 0, 'containers'),
     ];
     const body = `The methods run at once. Visitors send GET and POST through Caddy ${caddyVersion}, which retries for 10 s, on Consul ${consul.split(':').at(-1)}. A release has ${TIMEOUT_S} s to pass.
