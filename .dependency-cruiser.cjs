@@ -335,7 +335,7 @@ module.exports = {
         `${unit}(?!ipc/)`,
         '^src/main/(cli|store|twin)/',
         '^src/main/(engine/state/topology-of|operations/cluster)',
-        '^src/main/lib/signals',
+        '^src/main/lib/(signals|distant-peers)',
         '^src/main/(engine|range|host)/(index|types)',
         '^src/shared/',
         '^node_modules/',

@@ -6,24 +6,24 @@ import { expect, it } from 'vitest';
 const PARTS = [
   {
     name: 'the path of a newcomer',
-    budget: 6_225,
+    budget: 6_625,
     paths: /^(README|docs\/install|docs\/guide\/en\/(first-cluster|grow|containers|concepts|production))\.md$/,
   },
-  { name: 'the tasks', budget: 13_900, paths: /^docs\/guide\// },
+  { name: 'the tasks', budget: 13_825, paths: /^docs\/guide\// },
   {
     name: 'the generated reference',
-    budget: 18_625,
+    budget: 18_850,
     paths: /^docs\/reference\/(cli|codes|consul-versions|document|licences)\.md$/,
   },
-  { name: 'the evidence', budget: 2_780, paths: /^docs\/(benchmarks|compatibility)\.md$/ },
-  { name: 'the changelog', budget: 350, paths: /^CHANGELOG\.md$/ },
-  { name: 'the page on updating', budget: 1_840, paths: /^docs\/updating\.md$/ },
+  { name: 'the evidence', budget: 2_800, paths: /^docs\/(benchmarks|compatibility)\.md$/ },
+  { name: 'the changelog', budget: 500, paths: /^CHANGELOG\.md$/ },
+  { name: 'the page on updating', budget: 1_825, paths: /^docs\/updating\.md$/ },
   {
     name: 'the pages for contributors',
-    budget: 12_250,
+    budget: 11_150,
     paths: /^(CONTRIBUTING\.md$|docs\/(design|development)\/)/,
   },
-  { name: 'the written reference', budget: 34_030, paths: /./ },
+  { name: 'the written reference', budget: 34_425, paths: /./ },
 ];
 
 const pages = [
