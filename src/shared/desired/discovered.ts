@@ -17,7 +17,7 @@ export interface DiscoveredSettings {
   readonly upstream: readonly string[];
   /** No interface of the host has its advertise address, so nothing can listen on that address. */
   readonly behindNat?: true;
-  /** The host's own address in that case, if checks cannot use the advertise address. */
+  /** The host's own address in that case. */
   readonly localAddress?: string;
   /** Consul version there, if known other than from the image's tag. */
   readonly version?: string;

@@ -228,7 +228,7 @@ export interface DesiredNode {
   readonly advertise: string;
   /** Address at which servers of other datacenters reach it. */
   readonly wanAddress: string;
-  /** Behind NAT: where the registrar's checks connect, if they cannot use `advertise`. */
+  /** Behind NAT: the host's own address for which `advertise` stands. Present only with a registrar. */
   readonly localAddress?: string;
   /** Address of the agent's HTTP API as set in the document; absent: the address that Raftyard configures. */
   readonly httpApi?: string;

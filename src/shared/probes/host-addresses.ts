@@ -10,7 +10,7 @@ interface Seen {
 }
 
 /** A gateway that forwards a port for SSH usually changes its number, or serves several hosts. */
-function isSshAddressOwn(host: Host, { listeners }: Seen, hosts: readonly Host[]): boolean {
+export function isSshAddressOwn(host: Host, { listeners }: Seen, hosts: readonly Host[]): boolean {
   const keepsPort = listeners.some(({ protocol, port }) => protocol === 'tcp' && port === host.ssh.port);
   const isShared = hosts.some(({ name, address }) => name !== host.name && address === host.address);
   return keepsPort && !isShared;

@@ -3,7 +3,6 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { guardLayout } from '../../../src/shared/capabilities/port-guard/desired/guard.js';
-import { registrarPaths } from '../../../src/shared/capabilities/registrar/desired/paths.js';
 import { Operator } from '../export/by-readme.js';
 import { serving } from '../support/internet.js';
 import {
@@ -12,13 +11,11 @@ import {
   type GroupRule,
   leaveProviders,
   moveToProviders,
-  NAT_PRIVATE_ADDRESS,
   natAddress,
   reachedFromOutside,
   rebootAtProvider,
 } from '../support/providers.js';
-import { bareHosts, CONSUL, RESTART_DOCKER } from '../support/range.js';
-import { underRequests } from '../support/redeploy.js';
+import { bareHosts, RESTART_DOCKER } from '../support/range.js';
 import { HOSTS, isCalled, onRented, type Target } from '../support/rented.js';
 import { afterEarlierTests } from '../support/steps.js';
 
@@ -78,14 +75,11 @@ describe('a host that cannot reach its own public address', () => {
     expect(await run('plan')).toMatchObject(saying(0, '0 changes'));
   }, 600_000);
 
-  it('lets its containers and its checks reach a service at that address', async () => {
+  it('lets its containers reach a service at that address', async () => {
     await Promise.all(HOSTS.map((host) => onRented(host, serving('caller', ''))));
     await onRented(HOME, labeled('db', DB_PORT));
     await Promise.all([HOME, SECOND].map((host) => onRented(host, labeled('web', WEB_PORT))));
     for (const host of HOSTS) await expect.poll(() => callsDatabase(host), SOON).toBe(true);
-    expect(await onRented(HOME, `cat ${registrarPaths(operator.topology.workdir).settings}`)).not.toContain(
-      NAT_PRIVATE_ADDRESS,
-    );
     expect(await reachedFromOutside([atHome(DB_PORT), atHome(8300), atHome(22)])).toEqual([atHome(22)]);
   });
 
@@ -243,23 +237,6 @@ describe('an expected service', () => {
     await untilHealthy();
     await expectNoAlarmDuring(() => inBackground('restart', '--all', '--yes'));
   }, 600_000);
-});
-
-it('keeps every check and lookup when the checks change their address', async () => {
-  const bound = `docker run -d --name bound --net host --entrypoint httpd ${CONSUL} -f -p ${NAT_PRIVATE_ADDRESS}:7004`;
-  const target = () => onRented(HOME, `cat ${registrarPaths(operator.topology.workdir).settings}`);
-  await untilHealthy();
-  const outcomes = await underRequests(operator.topology, 'db.service.consul', DB_PORT, async () => {
-    // Such a program does not get the packets of the route.
-    await onRented(HOME, bound);
-    await apply();
-    expect(await target()).toContain(NAT_PRIVATE_ADDRESS);
-    await onRented(HOME, 'docker rm -f bound');
-    await apply();
-    expect(await target()).not.toContain(NAT_PRIVATE_ADDRESS);
-  });
-  expect(new Set(outcomes).size).toBe(1);
-  expect(outcomes[0]).toContain('404');
 });
 
 it('destroy keeps the database closed, and removes the route', async () => {

@@ -12,7 +12,6 @@ import { sha256Hex } from '../../../src/shared/digest.js';
 import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { LocalAddressFacts } from '../../../src/shared/plan/capability-data/port-guard.js';
 import { desiredOn } from '../../../src/shared/plan/discovered.js';
-import type { ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { outageOn } from '../../../src/shared/probes/dns-outage.js';
@@ -28,7 +27,7 @@ const [PUBLIC, FORMER, PRIVATE] = [first.advertise, '203.0.113.9', '10.0.4.11'];
 const addresses = [{ interface: 'eth0', address: PRIVATE, private: true }];
 
 /** Returns running hosts, of which the first is behind NAT. */
-function hosts(local?: LocalAddressFacts, change: Partial<ReachableFacts> = {}) {
+function hosts(local?: LocalAddressFacts) {
   const [script, service] = guardFiles(places, {
     bridge: 'docker0',
     api: false,
@@ -45,7 +44,6 @@ function hosts(local?: LocalAddressFacts, change: Partial<ReachableFacts> = {}) 
           addresses,
           workdir: { ...host.workdir, files: [...host.workdir.files, ...files] },
           containerApi: { ...containerApi, ...(local && { local }) },
-          ...change,
         }
       : host,
   );
@@ -82,51 +80,56 @@ describe('the local route', () => {
     ]);
   });
 
-  const bound = (process: string) => ({
-    listeners: [{ protocol: 'tcp' as const, address: PRIVATE, port: 80, process }],
-  });
-  const routed = { wanted: PUBLIC, isSet: false };
-
-  it.each<[string, LocalAddressFacts | undefined, Partial<ReachableFacts>, string | undefined]>([
-    ['carries the checks', routed, bound('docker-proxy'), undefined],
-    ['does not carry them to a program on the private address', routed, bound('nginx'), PRIVATE],
-    ['cannot carry them where it is missing', undefined, {}, PRIVATE],
-  ])('%s', (_, local, change, checkAddress) => {
-    const [node] = desiredOn({ ...topology, registerContainers: {} }, hosts(local, change));
-    expect(node?.localAddress).toBe(checkAddress);
+  it('leaves the checks at the host’s own address', () => {
+    const facts = hosts({ wanted: PUBLIC, isSet: false });
+    expect(desiredOn({ ...topology, registerContainers: {} }, facts)[0]?.localAddress).toBe(PRIVATE);
   });
 
-  interface Network {
+  interface Situation {
     readonly route?: string;
     readonly login?: string;
-    readonly hasHairpin?: true;
-    readonly filters?: true;
-    readonly systemd?: false;
+    /** What the test of the host's own agent prints. */
+    readonly hairpin?: string;
+    readonly facts?: object;
+    readonly host?: Partial<Host>;
+    readonly other?: Partial<Host>;
   }
 
-  it.each<[string, Network, string | undefined]>([
-    ['is wanted beyond a gateway', {}, PUBLIC],
-    ['is wanted with hairpin', { hasHairpin: true }, PUBLIC],
-    ['is wanted behind a firewall', { filters: true }, PUBLIC],
+  const [HAIRPIN, FLOATING] = ['open 0\ntested 0\n', '10.9.0.1'];
+  const forwarded = { outside: PUBLIC, endpoint: `${PUBLIC}:40012` };
+
+  // biome-ignore format: one case per line
+  it.each<[string, Situation, string | undefined]>([
+    ['is wanted without hairpin', {}, PUBLIC],
+    ['is wanted on a new host', { hairpin: HAIRPIN, facts: { agent: undefined, containers: [] } }, PUBLIC],
+    ['is wanted for a private address at which SSH logs in', { host: { address: FLOATING, advertise: FLOATING } }, FLOATING],
+    ['does not change a host that reaches itself', { hairpin: HAIRPIN }, undefined],
+    ['waits if that cannot be tested', { hairpin: '' }, undefined],
+    ['waits while the agent is down', { facts: { agent: undefined } }, undefined],
     ['never takes the address of a neighbor', { route: 'dev eth0' }, undefined],
     ['never takes the address of the operator', { login: PUBLIC }, undefined],
-    ['does not put a firewall into a path that works', { hasHairpin: true, filters: true }, undefined],
-    ['is not relied on if a reboot would lose it', { systemd: false }, undefined],
-  ])('%s', async (_, network, wanted) => {
-    const { route = 'via 10.0.4.1 dev eth0', login = '198.51.100.7', systemd = true } = network;
+    ['never takes another private address', { host: { address: PRIVATE, advertise: FLOATING } }, undefined],
+    ['never takes a gateway that forwards SSH', { host: { ssh: { ...first.ssh, port: 2201 } } }, undefined],
+    ['never takes a gateway that forwards the tunnel', { host: { tunnel: forwarded } }, undefined],
+    ['never takes another host’s endpoint', { other: { tunnel: { ...forwarded, outside: second.advertise } } }, undefined],
+    ['never takes another host’s WAN address', { other: { advertiseWan: PUBLIC } }, undefined],
+    ['is not added if a reboot would lose it', { facts: { systemd: false } }, undefined],
+  ])('%s', async (_, situation, wanted) => {
+    const { route = 'via 10.0.4.1 dev eth0', login = '198.51.100.7', hairpin = 'tested 0\n' } = situation;
     const answer = (script: string): string => {
       if (script.includes('SSH_CONNECTION')) return `${login} 40000 ${PRIVATE} 22\n`;
-      if (script.includes('route get')) return `route ${PUBLIC} ${route} src ${PRIVATE}\n`;
-      return `${network.hasHairpin ? 'open 0\n' : ''}tested 0\n`;
+      return script.includes('route get') ? `route ${PUBLIC} ${route} src ${PRIVATE}\n` : hairpin;
     };
-    const all = hosts(undefined, { systemd });
-    const connection = { host: first, script: async (script: string) => ({ stdout: answer(script) }) };
-    const inspection = { connection, topology, node: desiredOn(topology, all)[0], facts: all[first.name] };
-    const facts = await localAddressFacts(
-      inspection as unknown as InspectedHost,
-      sections(''),
-      network.filters ?? false,
-    );
+    const host = { ...first, address: PUBLIC, ssh: { ...first.ssh, port: 22 }, ...situation.host };
+    const all = hosts();
+    const listeners = [{ protocol: 'tcp', address: '*', port: 22 }];
+    const inspection = {
+      connection: { host, script: async (script: string) => ({ stdout: answer(script) }) },
+      topology: { ...topology, hosts: [host, { ...second, ...situation.other }] },
+      node: desiredOn(topology, all)[0],
+      facts: { ...all[first.name], listeners, ...situation.facts },
+    };
+    const facts = await localAddressFacts(inspection as unknown as InspectedHost, sections(''));
     expect(facts?.wanted).toBe(wanted);
   });
 });

@@ -72,7 +72,8 @@ it('is a warning in a plan, and blocks and changes nothing', () => {
 it('is not checked in a plan if the rules cannot be read', async () => {
   const topology = servers(1);
   const { unread = {} } = await containerAccessFacts({
-    connection: { script: async () => ({ stdout: '' }) },
+    topology,
+    connection: { host: topology.hosts[0], script: async () => ({ stdout: '' }) },
     engine: { networks: async () => [] },
     facts: { docker: { nftables: true }, firewall: {}, workdir: {} },
   } as unknown as InspectedHost);

@@ -4,9 +4,13 @@ import { GOSSIP_PORT } from '../../../shared/consul/ports.js';
 import type { LocalAddressFacts } from '../../../shared/plan/capability-data/port-guard.js';
 import { formerAddress, hasAddress } from '../../../shared/plan/cluster/addresses.js';
 import { existingContainer } from '../../../shared/plan/host/compare.js';
-import { isKnownAs, outsideAddress } from '../../../shared/topology/tunnel.js';
+import { isSshAddressOwn } from '../../../shared/probes/host-addresses.js';
+import { wanAddress } from '../../../shared/topology/create.js';
+import { outsideAddress } from '../../../shared/topology/tunnel.js';
+import type { Host } from '../../../shared/topology/types.js';
 import { defined } from '../../../shared/values/defined.js';
 import {
+  addressOf,
   canonicalAddress,
   isIpAddress,
   isLoopback,
@@ -30,37 +34,52 @@ if [ -n "$local_addresses" ]; then
 fi
 `;
 
-/** Returns the advertise address, and the one that the agent has until it moves, unless an interface or another host has them. */
-export function addressesBehindNat({ connection, topology, node, facts }: InspectedHost) {
-  const { name } = connection.host;
+/** Returns every address at which the document reaches a host. */
+const documentAddresses = (host: Host): string[] => [
+  host.address,
+  host.advertise,
+  outsideAddress(host),
+  wanAddress(host),
+  addressOf(host.tunnel?.endpoint ?? ''),
+];
+
+/** Returns whether NAT leads an address to this host alone, as far as the document shows. A gateway's also leads to other machines. */
+function isTranslated({ connection: { host }, topology, facts }: InspectedHost, address: string): boolean {
+  if (!isIpAddress(address) || isLoopback(address) || hasAddress(facts, address)) return false;
+  const others = topology.hosts.filter(({ name }) => name !== host.name).flatMap(documentAddresses);
+  const hasForwardedPort = host.tunnel?.endpoint !== undefined;
+  if (hasForwardedPort || others.some((one) => sameAddress(one, address))) return false;
+  // A private address at which nobody has logged in is more likely mistyped or outdated.
+  return sameAddress(host.address, address)
+    ? isSshAddressOwn(host, facts, topology.hosts)
+    : isPublicAddress(address);
+}
+
+/** Returns the advertise address, and the one that the agent has until it moves, if they are behind NAT. */
+export function addressesBehindNat(inspection: InspectedHost) {
+  const { connection, node, facts } = inspection;
+  // Without systemd, a reboot would lose the route.
+  if (node === undefined || !facts.systemd || facts.addresses.length === 0) return {};
   // With a tunnel, callers that have this address fixed still need it.
   const advertise = outsideAddress(connection.host);
-  const isBehindNat = (address: string): boolean =>
-    isIpAddress(address) &&
-    !isLoopback(address) &&
-    !hasAddress(facts, address) &&
-    !topology.hosts.some((other) => other.name !== name && isKnownAs(other, address));
-  // Without systemd, a reboot would lose the route, and with it every check.
-  if (node === undefined || !facts.systemd || facts.addresses.length === 0) return {};
   const moved = formerAddress(node, existingContainer(node, facts));
   const former = sameAddress(moved ?? '', advertise) ? undefined : moved;
   return defined({
-    wanted: isBehindNat(advertise) ? canonicalAddress(advertise) : undefined,
-    // A private one has more likely been lost.
-    former: former !== undefined && isPublicAddress(former) && isBehindNat(former) ? former : undefined,
+    wanted: isTranslated(inspection, advertise) ? canonicalAddress(advertise) : undefined,
+    former: former !== undefined && isTranslated(inspection, former) ? former : undefined,
   });
 }
 
-/** Returns whether the provider leads the host's packets for this address back to its agent. */
-async function hasHairpin({ connection, facts }: InspectedHost, address: string): Promise<boolean> {
-  if (facts.agent === undefined) return false;
+/** Returns whether a deployed host reaches itself at this address already, or that is unknown. A route could only break such paths. */
+async function mayHaveHairpin({ connection, node, facts }: InspectedHost, address: string): Promise<boolean> {
+  if (facts.agent === undefined) return node !== undefined && existingContainer(node, facts) !== undefined;
   const probe = { host: facts.host, address, port: GOSSIP_PORT };
   const [outcome] = await connectToAll(scriptRunner(connection), [probe]);
-  return outcome?.result === 'open';
+  return outcome?.result === 'open' || outcome?.result === 'untested';
 }
 
 /** Returns whether a new route for this address cuts nothing off. */
-async function isSafeToRoute(inspection: InspectedHost, address: string, filtersContainers: boolean) {
+async function isSafeToRoute(inspection: InspectedHost, address: string): Promise<boolean> {
   const { connection, options } = inspection;
   const [[route], login] = await Promise.all([
     readRoutes(scriptRunner(connection), [address]),
@@ -69,25 +88,21 @@ async function isSafeToRoute(inspection: InspectedHost, address: string, filters
   // An address on the host's own link is a neighbor's, for which the host would then answer.
   const isBeyondGateway = route?.gateway !== undefined;
   const isOperators = sameAddress(login?.client ?? '', address);
-  if (!isBeyondGateway || isOperators) return false;
-  // Through a hairpin, containers reach their own host's ports past the firewall. With the route, it would stop them.
-  return !(filtersContainers && (await hasHairpin(inspection, address)));
+  return isBeyondGateway && !isOperators && !(await mayHaveHairpin(inspection, address));
 }
 
 /**
  * Returns undefined if the host neither has nor needs such a route.
  * @param all the output of {@link LOCAL_ADDRESS_SCRIPT}
- * @param filtersContainers the host's firewall judges the packets of its containers
  */
 export async function localAddressFacts(
   inspection: InspectedHost,
   all: Sections,
-  filtersContainers: boolean,
 ): Promise<LocalAddressFacts | undefined> {
   const addresses = listIn(all, 'local_addresses', isIpAddress);
   const ifSafe = async (address: string | undefined): Promise<string | undefined> => {
     if (address === undefined || addresses.includes(address)) return address;
-    return (await isSafeToRoute(inspection, address, filtersContainers)) ? address : undefined;
+    return (await isSafeToRoute(inspection, address)) ? address : undefined;
   };
   const behindNat = addressesBehindNat(inspection);
   const [wanted, former] = await Promise.all([ifSafe(behindNat.wanted), ifSafe(behindNat.former)]);

@@ -74,11 +74,10 @@ export async function containerApiFacts(inspection: InspectedHost): Promise<Capa
   const all = sections(stdout);
   const takesOver = isWanted && isLeftover(all);
   const isOurs = takesOver || ownerOf(all) === undefined;
-  const bridgeTrusted = isTrusted(all, name);
   const [ofPrivate, labeled, local] = await Promise.all([
     privatePortFacts(inspection, all, networks, takesOver),
     labeledPortFacts(inspection, all, takesOver),
-    isOurs ? localAddressFacts(inspection, all, active && !bridgeTrusted) : undefined,
+    isOurs ? localAddressFacts(inspection, all) : undefined,
   ]);
   if (!isWanted && !hasFiles && local === undefined) return {};
   const leftovers = (isOurs ? (all.get('other_service') ?? []) : []).flatMap(
@@ -91,7 +90,7 @@ export async function containerApiFacts(inspection: InspectedHost): Promise<Capa
   return {
     containerApi: {
       ...withAddress(name, facts.addresses),
-      bridgeTrusted,
+      bridgeTrusted: isTrusted(all, name),
       guard: guard === 'set' || guard === 'impossible' ? guard : 'missing',
       watched: all.has('watched'),
       ...(atReload === 'held' || atReload === 'lost' ? { atReload } : {}),

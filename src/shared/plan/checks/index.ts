@@ -4,7 +4,7 @@ import { hooks } from '../../capabilities/contract/index.js';
 import { groupBy } from '../../group-by.js';
 import { keepCase, msg, nameList } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
-import { isGlobalAddress, isPublicAddress, sameAddress } from '../../values/index.js';
+import { isGlobalAddress, sameAddress } from '../../values/index.js';
 import { PLAN_PARTS } from '../capabilities.js';
 import { desiredOn } from '../discovered.js';
 import type { Facts } from '../facts.js';
@@ -87,7 +87,7 @@ function addresses({ facts, topology, advertise, add }: Subject): void {
   const host = topology.hosts.find((entry) => entry.name === facts.host);
   const reserved = all.filter((entry) => entry.private);
   const isMissing = !known && facts.addresses.length > 0;
-  if (isMissing && isPublicAddress(advertise)) {
+  if (isMissing && facts.containerApi?.local?.wanted !== undefined) {
     add('address', 'note', msg`Advertises ${advertise}, which is on none of its interfaces, as behind NAT`);
   } else if (isMissing) {
     add(

@@ -1,5 +1,5 @@
 # Keeps the host's advertise address local behind NAT, where no interface has it. Many providers do not lead a host's packets back to
-# itself, so its agent, its checks and its containers could not reach that address.
+# itself, so its agent and its containers could not reach that address.
 ## $local_addresses is a list. The routes have the metric $route_metric, which tells them from anybody else's.
 : "${local_addresses?}" "${route_metric:?}"
 

@@ -60,8 +60,6 @@ export function addGuard(
   const { name, script, unit } = guardLayout(clusterId, workdir);
   for (const file of outdatedFiles(lane, facts, settings)) addFileStep(lane, facts, file, needs);
   const hasOwnPorts = (settings.private?.ports.length ?? 0) > 0;
-  const hasRoute = facts.containerApi?.local?.installed !== undefined;
-  const gainsRoute = settings.local !== undefined && !hasRoute && facts.agent !== undefined;
   const replaces = facts.containerApi?.leftovers;
   const leftovers = (replaces ?? []).map((cluster) => guardLayout(cluster, workdir));
   return lane.add(
@@ -77,9 +75,6 @@ export function addGuard(
       title: titleOf(host, settings),
       before,
       after: effectOf(settings),
-      ...(gainsRoute && {
-        note: msg`A container that has a connection to this host’s own public address must open it again.`,
-      }),
       ...(hasOwnPorts &&
         (installedOn(facts)?.ports.length ?? 0) === 0 && {
           note: msg`Open connections stay. This also closes direct routes from other machines to the containers’ own addresses, such as 172.17.0.2.`,

@@ -10,8 +10,11 @@ import { addEarlyRegistrars, addRegistrars } from './phase.js';
 import { addRegistrarRemoval } from './removal.js';
 import { withDefaultRegistrarImage, withPresentRegistrar } from './twin.js';
 
-/** Returns the address from which a host behind NAT reaches the others. */
-function addressBehindNat({ hosts }: Topology, facts: ReachableFacts): string | undefined {
+/**
+ * Returns the address from which a host behind NAT reaches the others. Checks connect there, because the guard's route for the advertise
+ * address may be missing, and does not lead to a program that listens only on this one.
+ */
+function localAddressOf({ hosts }: Topology, facts: ReachableFacts): string | undefined {
   const advertise = hosts.find(({ name }) => name === facts.host)?.advertise ?? '';
   if (isLoopback(advertise) || hasAddress(facts, advertise)) return undefined;
   const own = facts.addresses.flatMap(({ address, interface: name }) =>
@@ -19,17 +22,6 @@ function addressBehindNat({ hosts }: Topology, facts: ReachableFacts): string | 
   );
   const sources = new Set(Object.values(facts.sourceTowards));
   return own.find((address) => sources.has(address)) ?? own[0];
-}
-
-/** Returns where checks connect instead of the advertise address; undefined if the guard's route leads them to every service. */
-function localAddressOf(topology: Topology, facts: ReachableFacts): string | undefined {
-  const own = addressBehindNat(topology, facts);
-  const hasRoute = facts.containerApi?.local?.wanted !== undefined;
-  // Such a program gets the packets that NAT has translated, but not those of the route.
-  const listensOnlyThere = facts.listeners.some(
-    ({ protocol, address, process }) => protocol === 'tcp' && address === own && process !== 'docker-proxy',
-  );
-  return hasRoute && !listensOnlyThere ? undefined : own;
 }
 
 export const registrarPlan: PlanPart = {
