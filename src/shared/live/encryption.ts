@@ -1,12 +1,14 @@
 /** Which traffic between a cluster's hosts is encrypted, judged by what its members report. */
-import { type Message, msg } from '../text/index.js';
-import type { LiveNode } from './types.js';
+import { firstOf, type Message, msg } from '../text/index.js';
+import type { LiveNode, LiveService } from './types.js';
 
 export interface Encryption {
   /** Gossip and RPC. */
   readonly consul: boolean;
   /** Calls by name between hosts. */
   readonly services: boolean;
+  /** The services whose names lead past the tunnel; absent if there are none. */
+  readonly outside?: readonly string[];
 }
 
 type Member = Pick<LiveNode, 'name' | 'address' | 'security'>;
@@ -27,16 +29,28 @@ export const isInTunnel = (nodes: readonly Placed[], members: readonly Member[])
 export function encryptionOf(
   nodes: readonly Placed[],
   members: readonly Member[],
+  services: readonly LiveService[],
   hasTunnel: boolean,
 ): Encryption | undefined {
   if (nodes.length < 2) return undefined;
-  if (hasTunnel && isInTunnel(nodes, members)) return { consul: true, services: true };
+  if (hasTunnel && isInTunnel(nodes, members)) {
+    const inside = new Set(['', ...nodes.map(({ host }) => host.advertise)]);
+    const bypassing = services.filter(({ instances }) =>
+      instances.some(({ address }) => !inside.has(address)),
+    );
+    const outside = [...new Set(bypassing.map(({ name }) => name))];
+    return outside.length === 0
+      ? { consul: true, services: true }
+      : { consul: true, services: false, outside };
+  }
   const reported = members.flatMap(({ security }) => security ?? []);
   if (reported.length === 0) return undefined;
   return { consul: reported.every(({ gossip, tls }) => gossip && tls), services: false };
 }
 
-export function encryptionText({ consul, services }: Encryption): Message {
+export function encryptionText({ consul, services, outside }: Encryption): Message {
+  if (outside !== undefined)
+    return msg`The tunnel encrypts Consul’s traffic and that of the services, except those with an address outside it: ${firstOf(outside)}.`;
   if (services) return msg`The tunnel encrypts Consul’s traffic and that of the services.`;
   return consul
     ? msg`Consul’s traffic is encrypted. Raftyard does not encrypt that of the services.`

@@ -1,10 +1,13 @@
 /** The tunnel in the document, and in plans. */
+
 import { describe, expect, it } from 'vitest';
 import { insideTunnel } from '../../../src/main/capabilities/tunnel/preflight.js';
 import { tunnelLayout } from '../../../src/shared/capabilities/tunnel/desired/files.js';
+import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { sha256Hex } from '../../../src/shared/digest.js';
 import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { TunnelFacts } from '../../../src/shared/plan/capability-data/tunnel.js';
+import { formerAddress, hasLostAddress } from '../../../src/shared/plan/cluster/addresses.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
@@ -198,6 +201,59 @@ describe('a running cluster', () => {
     const steps = stepsOfKind(planApply(three, facts), 'tunnel-up');
     expect(steps.map(({ host }) => host)).toEqual(['docker01', 'docker02', 'docker03']);
     expect(JSON.stringify(steps)).not.toContain(keyOf('docker02'));
+  });
+
+  it.each([{ port: 4000 }, { mtu: 1420 }])('goes back to its settings if %j fails the test', (settings) => {
+    const after = tunneled(3, [['tunnel'], settings]);
+    const plan = planApply(after, inspected(after, running(three)));
+    const [test] = stepsOfKind(plan, 'tunnel-check');
+    const former = { port: 51871, mtu: 1280, peers: { length: 2 } };
+    expect(test?.action).toMatchObject({ former: { docker01: former, docker02: former, docker03: former } });
+    expect(issuesToResolve(plan)).toContain('confirm tunnel-pause');
+    for (const step of stepsOfKind(plan, 'firewall-close')) expect(runsAfter(plan, step, test)).toBe(true);
+  });
+
+  it('keeps its port while a host is unreachable', () => {
+    const after = tunneled(3, [['tunnel'], { port: 4000 }]);
+    const facts = withUnreachable(inspected(after, running(three)), 'docker03');
+    expect(issuesToResolve(planApply(after, facts))).toContain('blocker tunnel-needs-hosts');
+  });
+
+  it('names the containers whose calls will bypass it', () => {
+    const facts = inspected(three, deployed(servers(3)), (host) =>
+      host === 'docker02' ? { boundOutside: ['db'] } : {},
+    );
+    const warnings = planApply(three, facts).issues.filter(
+      ({ code, host }) => code === 'tunnel-outside' && host,
+    );
+    expect(warnings.map(({ message }) => english(message))).toEqual([expect.stringMatching(/docker02: db$/)]);
+  });
+
+  it('does not move in without a leader, although behind NAT no interface has the former address', () => {
+    const facts = onEach(inspected(three, deployed(servers(3))), (found) => ({
+      ...found,
+      addresses: found.addresses.filter(({ address }) => !address.startsWith('192.0.2.')),
+    }));
+    const [node] = desiredNodes(three);
+    const found = facts['docker01'];
+    if (node === undefined || !found?.reachable) throw new Error('no host');
+    const [existing] = found.containers;
+    expect(formerAddress(node, existing)).toBe('192.0.2.1');
+    expect(hasLostAddress(node, found, existing)).toBe(false);
+  });
+
+  it('gives a new host no key of an unreachable one on which the others disagree', () => {
+    const four = tunneled(4);
+    const before = running(three);
+    const lying = onEach(before, (found) =>
+      found.host === 'docker01'
+        ? JSON.parse(JSON.stringify(found).replaceAll(keyOf('docker03'), keyOf('false')))
+        : found,
+    );
+    const plan = planApply(four, withUnreachable(inspected(four, lying), 'docker03'));
+    const steps = stepsOfKind(plan, 'tunnel-up').filter(({ host }) => host !== 'docker01');
+    expect(steps.map(({ host }) => host)).toContain('docker04');
+    expect(JSON.stringify(steps)).not.toContain(keyOf('false'));
   });
 
   it('restarts no tunnel for a new host', () => {

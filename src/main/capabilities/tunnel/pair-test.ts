@@ -10,7 +10,7 @@ import { firstOf, type Message, msg, nameList, suggest } from '../../../shared/t
 import { type TunnelSettings, tunnelOf } from '../../../shared/topology/tunnel.js';
 import { addressOf, parseEndpoint } from '../../../shared/values/index.js';
 import { type Handler, type StepContext, stopIfCancelled } from '../../engine/apply/context.js';
-import { runOn } from './steps.js';
+import { configure, runOn } from './steps.js';
 
 /** Half of them must arrive, which is far more than the agents exchange in that time. */
 const PACKETS = 100;
@@ -66,12 +66,13 @@ async function test(direction: Direction, settings: TunnelSettings, context: Ste
   return result;
 }
 
-const pairsOf = (directions: readonly Direction[]): string[] => [
-  ...new Set(directions.map(({ from, to }) => [from.host, to.host].sort().join(' ↔ '))),
-];
+const pairsOf = (directions: readonly Direction[]): string[] =>
+  [...new Set(directions.map(({ from, to }) => [from.host, to.host].sort().join(' ↔ ')))].sort();
 
 function securityGroupRule(silent: readonly Direction[], { port }: TunnelSettings): Message {
-  const ends = [...new Set(silent.flatMap(({ from, to }) => [from, to]))];
+  const ends = [...new Set(silent.flatMap(({ from, to }) => [from, to]))].sort((a, b) =>
+    a.host < b.host ? -1 : 1,
+  );
   const ports = [...new Set(ends.map(({ endpoint }) => `${parseEndpoint(endpoint)?.port ?? port}/udp`))];
   const sources = ends.map(({ endpoint }) => addressOf(endpoint));
   return msg`In the security groups of ${nameList(ends.map(({ host }) => host))}, admit ${ports} from ${sources}.`;
@@ -120,7 +121,21 @@ export const roundsOf = (ends: readonly TunnelEnd[]): Rounds =>
       ends.map((from, index) => ({ from, to: ends[(index + round + 1) % ends.length] ?? from })),
     );
 
-export const testPairs: Handler<'tunnel-check'> = async ({ ends }, context) => {
-  await testInRounds(roundsOf(ends), context);
-  return 'done';
+export const testPairs: Handler<'tunnel-check'> = async ({ ends, former }, context) => {
+  try {
+    await testInRounds(roundsOf(ends), context);
+    return 'done';
+  } catch (error) {
+    if (former === undefined) throw error;
+    await Promise.all(
+      Object.entries(former).map(async ([host, config]) =>
+        configure(await context.connectionOf(host), config, true, context),
+      ),
+    );
+    if (!(error instanceof RaftyardError) || error.code !== 'blocked') throw error;
+    throw new RaftyardError('blocked', error.text, {
+      hint: msg`The hosts have their former port and MTU back. ${error.hint ?? ''}`,
+      retryable: true,
+    });
+  }
 };

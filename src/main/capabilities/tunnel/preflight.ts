@@ -7,6 +7,8 @@ import { RaftyardError } from '../../../shared/errors.js';
 import type { TunnelFacts } from '../../../shared/plan/capability-data/tunnel.js';
 import { fileAt } from '../../../shared/plan/host/files.js';
 import { msg } from '../../../shared/text/index.js';
+import { hostOf } from '../../../shared/topology/index.js';
+import { outsideAddress } from '../../../shared/topology/tunnel.js';
 import { nameOf } from '../../host/docker/name.js';
 import { sections } from '../../host/script-sections.js';
 import type { HostConnection } from '../../host/types.js';
@@ -64,9 +66,11 @@ export async function tunnelFacts(inspection: InspectedHost): Promise<Capability
   const found = await readTunnel(connection, topology.id, options);
   const tunnel = { ...found, bound: await boundTo(found.installed?.addresses ?? [], inspection) };
   if (node?.tunnel === undefined) return { tunnel };
+  const outside = await boundTo([outsideAddress(hostOf(topology, node.host))], inspection);
+  const boundOutside = outside.map(({ container }) => container);
   const own = { interface: tunnelLayout(topology.id).name, address: node.advertise };
   const peers = topology.hosts.flatMap(({ name, advertise }) =>
     name === node.host || !advertise ? [] : name,
   );
-  return { tunnel, ...insideTunnel(facts, own, peers) };
+  return { tunnel: { ...tunnel, boundOutside }, ...insideTunnel(facts, own, peers) };
 }

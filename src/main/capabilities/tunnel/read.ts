@@ -1,7 +1,7 @@
 /** Reads a host's tunnel. No private key leaves the host, and only well-formed values come back. */
 
 import { HAS_DRIVER } from '../../../shared/capabilities/tunnel/desired/commands.js';
-import { type TunnelLayout, UNREACHABLE_METRIC } from '../../../shared/capabilities/tunnel/desired/files.js';
+import type { TunnelLayout } from '../../../shared/capabilities/tunnel/desired/files.js';
 import type { TunnelPeer } from '../../../shared/desired/types.js';
 import type { RunningTunnel, TunnelFacts } from '../../../shared/plan/capability-data/tunnel.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
@@ -104,9 +104,9 @@ function runningIn(all: Sections): RunningTunnel | undefined {
 /** A VPN replaces the default route by two halves. */
 const SMALLEST_REAL_PREFIX = 8;
 
-function routesIn(all: Sections, name: string): string[] {
+function routesIn(all: Sections, { name, metric }: TunnelLayout): string[] {
   const isOfTunnel = (words: readonly string[]): boolean =>
-    words.includes(name) || words.includes(String(UNREACHABLE_METRIC));
+    words.includes(name) || words.includes(String(metric));
   const networks = (all.get('route') ?? [])
     .map(wordsOf)
     .filter((words) => !isOfTunnel(words))
@@ -117,14 +117,14 @@ function routesIn(all: Sections, name: string): string[] {
 }
 
 /** Parses the output of {@link tunnelScript}; undefined if it did not run to its end. */
-export function parseTunnel(all: Sections, { name }: TunnelLayout): Omit<TunnelFacts, 'bound'> | undefined {
+export function parseTunnel(all: Sections, layout: TunnelLayout): Omit<TunnelFacts, 'bound'> | undefined {
   if (!all.has('end')) return undefined;
   const manager = (['apt', 'dnf'] as const).find((one) => all.get('manager')?.includes(one));
   return {
     hasTools: all.has('tools'),
     hasDriver: all.has('driver'),
     isEnabled: all.has('enabled'),
-    routes: routesIn(all, name),
+    routes: routesIn(all, layout),
     ...defined({ manager, key: keyIn(all, 'key'), installed: installedIn(all), running: runningIn(all) }),
   };
 }

@@ -3,7 +3,7 @@
 import * as commands from '../../../shared/capabilities/tunnel/desired/commands.js';
 import { configText, TOOLS, tunnelLayout } from '../../../shared/capabilities/tunnel/desired/files.js';
 import { cleanField } from '../../../shared/clean.js';
-import type { TunnelPeer } from '../../../shared/desired/types.js';
+import type { TunnelConfig, TunnelPeer } from '../../../shared/desired/types.js';
 import { RaftyardError } from '../../../shared/errors.js';
 import { SEARCH_PATH } from '../../../shared/shell/quote.js';
 import { msg } from '../../../shared/text/index.js';
@@ -12,8 +12,8 @@ import { refreshLists, runOrThrow } from '../../engine/apply/steps/packages.js';
 import type { HostConnection } from '../../host/types.js';
 import { isKey } from './read.js';
 
-/** A start waits for the network, and may take the unit's 30 seconds. */
-const COMMAND_MS = 120_000;
+/** A start waits for the network, and may take the unit's 90 seconds. */
+const COMMAND_MS = 180_000;
 
 /** Runs commands as root, and returns their output. @throws RaftyardError command-failed */
 export async function runOn(
@@ -58,7 +58,12 @@ export const createKey: Handler<'tunnel-key'> = async (_action, context) => {
   return 'done';
 };
 
-export const setTunnel: Handler<'tunnel-up'> = async ({ config, restart }, context) => {
+export async function configure(
+  connection: HostConnection,
+  config: TunnelConfig,
+  restart: boolean,
+  context: StepContext,
+): Promise<void> {
   const layout = tunnelLayout(context.topology.id);
   const withKey = async (peer: TunnelPeer): Promise<TunnelPeer> =>
     peer.key === undefined ? { ...peer, key: await publicKeyOf(peer.host ?? '', context) } : peer;
@@ -68,7 +73,11 @@ export const setTunnel: Handler<'tunnel-up'> = async ({ config, restart }, conte
     ...commands.enableTunnel(layout),
     ...(restart ? commands.restartTunnel(layout) : commands.reloadTunnel(layout)),
   ];
-  await runOn(context.connection, context, lines, configText({ ...config, peers }));
+  await runOn(connection, context, lines, configText({ ...config, peers }));
+}
+
+export const setTunnel: Handler<'tunnel-up'> = async ({ config, restart }, context) => {
+  await configure(context.connection, config, restart, context);
   return 'done';
 };
 

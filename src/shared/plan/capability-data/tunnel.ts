@@ -31,9 +31,14 @@ export interface TunnelFacts {
   readonly routes: readonly string[];
   /** The running containers that publish a port only on one of its tunnel addresses. */
   readonly bound: readonly { readonly container: string; readonly address: string }[];
+  /** Those that publish one on the address that the host would advertise without the tunnel. */
+  readonly boundOutside?: readonly string[];
 }
 
 export type TunnelEnd = DesiredTunnel['ends'][number];
+
+/** By host. */
+export type FormerConfigs = Readonly<Record<string, TunnelConfig>>;
 
 export type TunnelAction =
   | { readonly kind: 'tunnel-install'; readonly refresh?: PackageCommand; readonly install: PackageCommand }
@@ -41,8 +46,8 @@ export type TunnelAction =
   | { readonly kind: 'tunnel-key' }
   /** Writes the configuration. Without `restart`, the other pairs are not interrupted. */
   | { readonly kind: 'tunnel-up'; readonly config: TunnelConfig; readonly restart: boolean }
-  /** Tests each direction between these hosts. */
-  | { readonly kind: 'tunnel-check'; readonly ends: readonly TunnelEnd[] }
+  /** Tests each direction between these hosts. If that fails, the hosts in `former` get these configurations back. */
+  | { readonly kind: 'tunnel-check'; readonly ends: readonly TunnelEnd[]; readonly former?: FormerConfigs }
   /** Replaces the host's key, on it and on its peers, and tests its pairs. */
   | { readonly kind: 'tunnel-rotate'; readonly ends: readonly TunnelEnd[] }
   | { readonly kind: 'tunnel-remove' };
@@ -54,4 +59,5 @@ export type TunnelIssueCode =
   | 'tunnel-needs-hosts'
   | 'tunnel-network'
   | 'tunnel-outside'
+  | 'tunnel-pause'
   | 'tunnel-unchosen';

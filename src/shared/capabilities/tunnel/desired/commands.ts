@@ -4,7 +4,7 @@
  */
 
 import { commandLine } from '../../../shell/quote.js';
-import { type TunnelLayout, UNREACHABLE_METRIC } from './files.js';
+import type { TunnelLayout } from './files.js';
 
 /** Succeeds if wg-quick can create the interface: with the kernel's WireGuard, or else with wireguard-go. */
 export const HAS_DRIVER =
@@ -40,7 +40,7 @@ export const reloadTunnel = ({ name }: TunnelLayout): string[] => [
 /** An interface that was started by hand, or has lost its unit, would keep the unit from starting. */
 const deleteInterface = ({ name }: TunnelLayout): string => `ip link del ${name} 2>/dev/null || true`;
 
-const FLUSH_ROUTES = `ip route flush type unreachable metric ${UNREACHABLE_METRIC}`;
+const flushRoutes = ({ metric }: TunnelLayout): string => `ip route flush type unreachable metric ${metric}`;
 
 export const enableTunnel = ({ unit, routeUnit }: TunnelLayout): string[] => [
   commandLine(['systemctl', 'enable', '-q', routeUnit, unit]),
@@ -52,7 +52,7 @@ export const restartTunnel = (layout: TunnelLayout): string[] => [
   deleteInterface(layout),
   commandLine(['systemctl', 'start', layout.unit]),
   // The route of a former network goes. The tunnel covers the present one meanwhile.
-  FLUSH_ROUTES,
+  flushRoutes(layout),
   commandLine(['systemctl', 'restart', layout.routeUnit]),
 ];
 
@@ -63,7 +63,7 @@ export function removeTunnel(layout: TunnelLayout): string[] {
     ...[unit, routeUnit].map((one) => `systemctl disable -q --now ${one} 2>/dev/null || true`),
     `systemctl reset-failed ${unit} 2>/dev/null || true`,
     deleteInterface(layout),
-    FLUSH_ROUTES,
+    flushRoutes(layout),
     `rm -f ${key} ${key}.new ${config} ${config}.new`,
     `rm -f ${dropIn} ${routeService}`,
     `rmdir ${dropIn.replace(/\/[^/]+$/, '')} 2>/dev/null || true`,

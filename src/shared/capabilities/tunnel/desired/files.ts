@@ -5,9 +5,6 @@ import { canonicalNetwork } from '../../../values/index.js';
 
 export const TOOLS = 'wireguard-tools';
 
-/** Tells the tunnel's own unreachable route from other routes. Every real route to the network has a lower one. */
-export const UNREACHABLE_METRIC = 51_871;
-
 /** Keeps the path through NAT and stateful firewalls open. It also renews the handshake of an idle pair. */
 const KEEPALIVE_SECONDS = 25;
 
@@ -20,6 +17,8 @@ export function tunnelLayout(clusterId: string) {
     name,
     unit,
     routeUnit,
+    /** Tells this tunnel's unreachable route from all others. Every real route to the network has a lower one. */
+    metric: 100_000 + Number.parseInt(id.slice(0, 6), 16),
     key: `/etc/wireguard/${name}.key`,
     config: `/etc/wireguard/${name}.conf`,
     dropIn: `/etc/systemd/system/${unit}.d/raftyard.conf`,
@@ -38,7 +37,7 @@ export function unitFiles(layout: TunnelLayout, networks: readonly string[]): De
   // systemd-networkd removes the routes of others when it restarts, except those of the kernel.
   const routes = networks.map(
     (network) =>
-      `ExecStart=/bin/sh -c 'ip route replace unreachable ${network} proto kernel metric ${UNREACHABLE_METRIC}'`,
+      `ExecStart=/bin/sh -c 'ip route replace unreachable ${network} proto kernel metric ${layout.metric}'`,
   );
   const routeService = `# Written by Raftyard.
 [Unit]
@@ -59,7 +58,7 @@ Wants=${layout.routeUnit}
 Before=docker.service
 
 [Service]
-TimeoutStartSec=30
+TimeoutStartSec=90
 `;
   return [
     { path: layout.routeService, mode: 0o644, content: routeService },

@@ -15,11 +15,13 @@ import { configOf } from '../desired/index.js';
 
 const reached = (all: Facts): ReachableFacts[] => Object.values(all).filter((facts) => facts.reachable);
 
-/** Returns the key of a host that could not be inspected, as the first of these hosts knows it. */
-export const rememberedKey = (address: string, hosts: readonly ReachableFacts[]): string | undefined =>
-  hosts
+/** Returns the key of a host that could not be inspected, if all these hosts that know one agree. */
+export function rememberedKey(address: string, hosts: readonly ReachableFacts[]): string | undefined {
+  const [key, ...others] = hosts
     .flatMap(({ tunnel }) => tunnel?.installed?.peers ?? [])
-    .find(({ addresses }) => addresses.includes(address))?.key;
+    .flatMap((peer) => (peer.addresses.includes(address) ? peer.key : []));
+  return others.every((other) => other === key) ? key : undefined;
+}
 
 /** Returns the document's configuration. It leaves out an unreachable host that has never been in the tunnel. */
 export function wantedConfig(node: DesiredNode, own: ReachableFacts, all: Facts): TunnelConfig | undefined {
@@ -27,9 +29,10 @@ export function wantedConfig(node: DesiredNode, own: ReachableFacts, all: Facts)
   const config = configOf(node.tunnel, node.host, node.advertise);
   const peers = config.peers.flatMap((peer): TunnelPeer[] => {
     const facts = all[peer.host];
+    const [address = ''] = peer.addresses;
     const key = facts?.reachable
       ? facts.tunnel?.key
-      : rememberedKey(peer.addresses[0] ?? '', [own, ...reached(all)]);
+      : (rememberedKey(address, [own]) ?? rememberedKey(address, reached(all)));
     if (key !== undefined) return [{ ...peer, key }];
     return facts?.reachable ? [peer] : [];
   });

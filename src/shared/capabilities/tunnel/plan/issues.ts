@@ -120,6 +120,23 @@ export const outsideNote = ({ port }: DesiredTunnel): PlanIssue => ({
   hint: msg`A cloud security group must admit ${`${port}/udp`} from the other hosts.`,
 });
 
+/** Names the containers whose names will still lead past a new tunnel. */
+export function bypassWarnings({ host, tunnel }: ReachableFacts): PlanIssue[] {
+  const containers = tunnel?.boundOutside ?? [];
+  if (containers.length === 0 || tunnel?.installed !== undefined) return [];
+  const message = msg`Calls to these containers bypass the tunnel, because they publish ports on one address of ${host}: ${nameList(containers)}`;
+  const hint = msg`Recreate them without that address.`;
+  return [{ severity: 'warning', code: 'tunnel-outside', host, message, hint }];
+}
+
+export const pauseIssue = (): PlanIssue => ({
+  severity: 'confirm',
+  code: 'tunnel-pause',
+  scope: [],
+  message: msg`The tunnel’s port or MTU changes on all hosts at once, so their traffic pauses for a few seconds`,
+  hint: msg`If the test then fails, the pause lasts until the hosts have their former settings back.`,
+});
+
 /** Blocks service discovery between public addresses until the document says whether to encrypt it. */
 export function unchosenIssues(topology: Topology): PlanIssue[] {
   const hosts = allNodes(topology).map(({ host }) => host);

@@ -2,6 +2,7 @@
 
 import type { TunnelConfig } from '../../../desired/types.js';
 import { lastSteps, type PlanBuilder } from '../../../plan/builder.js';
+import type { FormerConfigs } from '../../../plan/capability-data/tunnel.js';
 import { formerAddress } from '../../../plan/cluster/addresses.js';
 import { type Draft, nodeWorkOf } from '../../../plan/draft.js';
 import type { NodeWork } from '../../../plan/host/work.js';
@@ -18,7 +19,7 @@ import {
   wantedConfig,
   withFormerPeers,
 } from './configs.js';
-import { absentBlocker, boundIssues, outsideNote } from './issues.js';
+import { absentBlocker, boundIssues, bypassWarnings, outsideNote, pauseIssue } from './issues.js';
 import {
   addConfig,
   addInstallation,
@@ -33,6 +34,22 @@ const movesAgent = ({ node, existing, need }: NodeWork): boolean =>
 
 const createsAgent = ({ need }: NodeWork): boolean => need === 'run';
 
+const changesPath = ({ node, facts, existing }: NodeWork): boolean => {
+  const { installed } = facts.tunnel ?? {};
+  if (existing?.running !== true || installed === undefined) return false;
+  return installed.port !== node.tunnel?.port || installed.mtu !== node.tunnel.mtu;
+};
+
+/** Returns what the hosts go back to if another port or MTU fails. No host can try those alone, or beside the present ones. */
+const formerConfigs = (works: readonly NodeWork[]): FormerConfigs =>
+  Object.fromEntries(
+    works.flatMap(({ node, facts }) => {
+      if (facts.tunnel?.installed === undefined) return [];
+      const { addresses, port, mtu, peers } = facts.tunnel.installed;
+      return [[node.host, { addresses, port, mtu, peers }]];
+    }),
+  );
+
 /** Returns the hosts that would lose members, because this plan cannot give them their new peers. */
 function hostsLeftOut(draft: Draft): string[] {
   const works = nodeWorkOf(draft);
@@ -40,10 +57,13 @@ function hostsLeftOut(draft: Draft): string[] {
   const absent = draft.nodes.filter(({ host }) => draft.facts[host]?.reachable !== true);
   const hasNewKey = inspected.some(({ tunnel }) => tunnel?.key === undefined);
   const moves = works.some(movesAgent);
+  const changesPort = works.some(
+    (work) => changesPath(work) && work.facts.tunnel?.installed?.port !== work.node.tunnel?.port,
+  );
   return absent
     .filter(({ host, advertise }) => {
       const isOutside = rememberedKey(advertise, inspected) === undefined;
-      return (moves && isOutside) || (hasNewKey && isSkipped(draft.facts, host));
+      return changesPort || (moves && isOutside) || (hasNewKey && isSkipped(draft.facts, host));
     })
     .map(({ host }) => host);
 }
@@ -80,6 +100,7 @@ export function openTunnel(builder: PlanBuilder, draft: Draft): readonly string[
 
   const keys = works.flatMap(({ node, facts }) => {
     const lane = builder.lane(node);
+    for (const issue of bypassWarnings(facts)) builder.issue(issue);
     if (facts.tunnel?.hasTools === false) addInstallation(lane, facts.tunnel);
     return facts.tunnel?.key === undefined ? addKey(lane) : [];
   });
@@ -99,11 +120,14 @@ export function openTunnel(builder: PlanBuilder, draft: Draft): readonly string[
     action.kind.startsWith('firewall-') ? id : [],
   );
   const prepared = works.flatMap(({ node }) => builder.lane(node).last ?? []);
-  const test = addPairTest(builder, first.node, ends, [
+  const isTrial = works.some(changesPath);
+  if (isTrial) builder.issue(pauseIssue());
+  const former = isTrial && { former: formerConfigs(works) };
+  const test = addPairTest(builder, first.node, { ends, ...former }, [
     ...new Set([...opened, ...firewalls, ...(changesMembers ? prepared : [])]),
   ]);
   // A pair that stays silent must not keep an apply from repairing something else.
-  if (!changesMembers) return opened;
+  if (!changesMembers && !isTrial) return opened;
   for (const { node } of works) builder.last.set(node.host, test);
   return [test];
 }

@@ -2,7 +2,7 @@
 
 import type { DesiredFile, DesiredNode, DesiredTunnel, TunnelConfig } from '../../../desired/types.js';
 import type { Lane, PlanBuilder } from '../../../plan/builder.js';
-import type { TunnelFacts } from '../../../plan/capability-data/tunnel.js';
+import type { FormerConfigs, TunnelFacts } from '../../../plan/capability-data/tunnel.js';
 import type { ReachableFacts } from '../../../plan/facts.js';
 import { addFileStep } from '../../../plan/host/file-step.js';
 import { APT_GET, aptInstall, dnfInstall } from '../../../shell/packages.js';
@@ -93,12 +93,12 @@ export function addConfig(
 export function addPairTest(
   builder: PlanBuilder,
   { host, node, clusterId }: DesiredNode,
-  ends: DesiredTunnel['ends'],
+  test: { readonly ends: DesiredTunnel['ends']; readonly former?: FormerConfigs },
   needs: readonly string[],
 ): string {
   return builder.add(
     host,
-    { kind: 'tunnel-check', ends },
+    { kind: 'tunnel-check', ...test },
     {
       node,
       title: msg`Test the tunnel between every pair of hosts`,
