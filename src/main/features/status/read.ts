@@ -15,12 +15,18 @@ export async function status(
 ): Promise<ClusterStatus> {
   const read = async () => {
     const evidence = await observe(openCluster(topology, context), { visitsSites });
-    return { evidence, found: statusOf(buildLiveState(evidence, null, Date.now()), evidence.datacenters) };
+    const state = buildLiveState(evidence, null, Date.now());
+    return { evidence, state, found: statusOf(state, evidence.datacenters) };
   };
-  const { found } = await readPastChange(read, (one) => one.found.healthy || !waitsForChange, context.signal);
+  const { found, state } = await readPastChange(
+    read,
+    (one) => one.found.healthy || !waitsForChange,
+    context.signal,
+  );
   const encrypted = encryptionOf(
     allNodes(topology),
     found.datacenters.flatMap(({ nodes }) => nodes),
+    state.services,
     Boolean(topology.tunnel),
   );
   return { ...found, ...(encrypted && { encrypted }) };

@@ -2,7 +2,7 @@
 
 import { parseAgentCommand } from '../../consul/index.js';
 import type { DesiredNode } from '../../desired/types.js';
-import { canonicalAddress, isIpAddress, sameAddress } from '../../values/index.js';
+import { addressOf, canonicalAddress, isIpAddress, sameAddress } from '../../values/index.js';
 import type { ContainerFacts, ReachableFacts } from '../facts.js';
 import { isOurs } from '../host/compare.js';
 import { runsServer } from '../server-data.js';
@@ -54,5 +54,8 @@ export function hasLostAddress(
   existing: ContainerFacts | undefined,
 ): boolean {
   const former = formerAddress(node, existing);
-  return former !== undefined && facts.addresses.length > 0 && !hasAddress(facts, former);
+  if (former === undefined || facts.addresses.length === 0 || hasAddress(facts, former)) return false;
+  // Behind NAT, no interface has the address from which the agent moves into the tunnel.
+  const end = node.tunnel?.ends.find(({ host }) => host === node.host);
+  return end === undefined || !sameAddress(addressOf(end.endpoint), former);
 }
