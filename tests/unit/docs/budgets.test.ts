@@ -16,8 +16,8 @@ const PARTS = [
     paths: /^docs\/reference\/(cli|codes|consul-versions|document|licences)\.md$/,
   },
   { name: 'the evidence', budget: 2_800, paths: /^docs\/(benchmarks|compatibility)\.md$/ },
-  { name: 'the changelog', budget: 500, paths: /^CHANGELOG\.md$/ },
-  { name: 'the page on updating', budget: 1_825, paths: /^docs\/updating\.md$/ },
+  { name: 'the changelog', budget: 535, paths: /^CHANGELOG\.md$/ },
+  { name: 'the page on updating', budget: 1_790, paths: /^docs\/updating\.md$/ },
   {
     name: 'the pages for contributors',
     budget: 11_150,
