@@ -7,7 +7,8 @@ const PARTS = [
   {
     name: 'the path of a newcomer',
     budget: 6_625,
-    paths: /^(README|docs\/install|docs\/guide\/en\/(first-cluster|grow|containers|concepts|production))\.md$/,
+    paths:
+      /^(README|docs\/install|docs\/guide\/en\/(first-cluster|grow|containers|concepts|production))\.md$/,
   },
   { name: 'the tasks', budget: 13_825, paths: /^docs\/guide\// },
   {
