@@ -9,7 +9,7 @@ import { withSteadyLeader } from '../../support/shortcuts.js';
 import { Operator } from '../export/by-readme.js';
 import { serving } from '../support/internet.js';
 import { namesFound, STOP_OUTSIDE, startOutside } from '../support/names.js';
-import { bareHosts, CONSUL, firstNodes, range, rangeDocument, rootScript } from '../support/range.js';
+import { bareHosts, CONSUL, firstNodes, range, rangeDocument, rootScript, until } from '../support/range.js';
 import { HOSTS, publicAddress } from '../support/rented.js';
 import { afterEarlierTests } from '../support/steps.js';
 
@@ -17,7 +17,6 @@ withSteadyLeader();
 
 const [FIRST, SECOND, THIRD] = ['docker01', 'docker02', 'docker03'];
 const [DATABASE, PORT] = ['db.service.consul', 5432];
-const SOON = { timeout: 90_000, interval: 500 };
 const GROWING_MS = 600_000;
 
 /** Looks the name up before each request, and repeats neither. It ends after half an hour at the latest. */
@@ -25,7 +24,7 @@ const CALLING = `end=$(($(date +%s) + 1800))
   while [ $(date +%s) -lt $end ]; do
     address=$(nslookup -type=a ${DATABASE} | sed -n "/^Name:/{n;s/^Address: *//p}")
     if [ -z "$address" ]; then echo "no address at $(date +%T)"
-    elif nc -z -w 5 $address ${PORT}; then echo reached
+    elif timeout 5 wget -qO /dev/null http://$address:${PORT}/hostname; then echo reached
     else echo "no connection at $(date +%T)"
     fi
     sleep 0.2
@@ -40,7 +39,8 @@ const outcomesOn = async (host: string): Promise<string[]> =>
   (await on(host, 'docker logs caller 2>/dev/null')).split('\n');
 
 async function startCaller(host: string): Promise<void> {
-  await expect.poll(() => namesFound(operator.topology, host, DATABASE), SOON).toHaveLength(1);
+  const isInDns = async () => (await namesFound(operator.topology, host, DATABASE)).length === 1;
+  await until('the database is in DNS', 90_000, isInDns);
   await on(host, `docker run -d --name caller --stop-timeout 0 --entrypoint sh ${CONSUL} -c '${CALLING}'`);
 }
 
