@@ -165,8 +165,13 @@ export function writesStop(builder: PlanBuilder, nodes: readonly DesiredNode[], 
     const same = nodes.filter((node) => node.datacenter === datacenter);
     const servers = same.filter(({ role }) => role === 'server').map(({ node }) => node);
     if (servers.length > 2 || leadershipOf(same, facts) !== 'led') continue;
+    // Docker is also restarted on a new host, before its server starts.
+    const created = new Set(
+      builder.steps.flatMap(({ node, action }) => (action.kind === 'container-run' ? [node] : [])),
+    );
+    const running = servers.filter((node) => !created.has(node));
     const stopped = builder.steps.flatMap((step) =>
-      step.node !== undefined && servers.includes(step.node) && stopsAgent(step, facts) ? [step.node] : [],
+      step.node !== undefined && running.includes(step.node) && stopsAgent(step, facts) ? [step.node] : [],
     );
     const [first, second] = new Set(stopped);
     if (first === undefined) continue;
