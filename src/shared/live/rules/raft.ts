@@ -92,7 +92,7 @@ export const RAFT_RULES = [
         quorum?.tolerates === 0 &&
         quorum.voters > 1 &&
         // Two hosts cannot have a third server, so there is nothing to repair.
-        nodes.length > 2 &&
+        Math.max(nodes.length, quorum.voters) > 2 &&
         problem('quorum-at-risk', place, msg`${name}: losing one more server stops writes`),
       ...nodes
         .filter(
