@@ -101,6 +101,7 @@ const COMMANDS: Readonly<Record<string, Command>> = {
     {
       ...PLAN,
       '--install-docker': 'options.installDocker',
+      '--install-wireguard': because('the plan page asks to confirm the installation'),
     },
   ],
   destroy: [
