@@ -2,7 +2,9 @@
 import { type Gap, partial, visibleIn } from '../../reading.js';
 import { msg } from '../../text/index.js';
 import { isMuted } from '../../values/muted.js';
+import { matches } from '../../values/mutes.js';
 import { blockedIn, blockedText, connectionsIn } from '../expected/blocked.js';
+import { expectedIn } from '../names/index.js';
 import { problem } from '../problems.js';
 import { eachDatacenter, type Rule, rule } from './rule.js';
 
@@ -28,8 +30,11 @@ export const CONNECTIONS_RULE: Rule = rule({
       const place = { datacenter: seen.name, node, host, service };
       const hint = msg`Open TCP port ${String(port)} of ${host} to the other hosts. A cloud security group is the usual cause.`;
       const found = problem(code, place, blockedText(instance), hint);
-      // No mute accepts an instance that nobody reaches.
-      if (!isReached) return found;
+      const hasHealthyInstance = expectedIn(evidence).some(
+        ({ entry, healthy }) => matches(entry.service, service) && healthy > 0,
+      );
+      // No mute accepts a service that nobody reaches.
+      if (!isReached && !hasHealthyInstance) return found;
       return !isMuted(evidence.mutes, { code, ...place }) && { ...found, mutes: [{ code, service, host }] };
     }),
 });
