@@ -413,6 +413,7 @@ describe('an instance to which other hosts cannot connect', () => {
     ['if none can', 'down', true, ONE, blocked(false)],
     ['if none can, beside one that works', 'up', true, web(BOTH), blocked(false)],
     ['if none can, whatever is muted', 'down', true, ONE, blocked(false), accepted],
+    ['if none can, muted beside one that works', 'up', false, web(BOTH), blocked(false), accepted],
     ['if some can', 'up', true, ONE, blocked(true)],
     ['if some can, and that is muted', 'up', false, ONE, blocked(true), accepted],
     ['during its release', 'up', false, web(BOTH, turn('node1')), blocked(false)],
