@@ -141,9 +141,10 @@ become_command() {
 # or SSH client. The turn must last as long as the command, so SIGTERM does not end this program meanwhile. Unlike an ignored signal, a
 # trapped one is not inherited by the command. A registrar that wants the command's process ID says so after "run".
 run_command() {
-  trap '' HUP
-  trap : TERM PIPE
+  ## The readers inherit this, so no signal can end them before they have set their own traps.
+  trap '' HUP TERM
   protect_output
+  trap : TERM PIPE
   exec {raftyard_signals}> >(pass_signals 2>/dev/null)
   ## In the background, the command would ignore SIGINT, and a shell script could not undo that.
   (
