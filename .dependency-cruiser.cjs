@@ -334,7 +334,7 @@ module.exports = {
       [
         `${unit}(?!ipc/)`,
         '^src/main/(cli|store|twin)/',
-        '^src/main/(engine/state/topology-of|operations/cluster)',
+        '^src/main/(engine/(state/topology-of|lineage/applied)|operations/cluster)',
         '^src/main/lib/(signals|distant-peers)',
         '^src/main/(engine|range|host)/(index|types)',
         '^src/shared/',
