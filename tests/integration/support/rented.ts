@@ -87,7 +87,7 @@ export async function isCalled(
   name: string,
   port: number,
 ): Promise<boolean> {
-  const address = `$(nslookup -type=a ${name} | sed -n "s/^Address: *\\([0-9.]*\\)$/\\1/p")`;
+  const address = `$(nslookup -type=a ${name} | sed -n "s/^Address: *\\([0-9.]*\\)$/\\1/p" | head -n 1)`;
   const request = `timeout 3 wget -qO- http://${address}:${port}/passwd`;
   return (await onRented(host, `docker exec ${container} sh -c '${request}' || true`)).includes('root');
 }
