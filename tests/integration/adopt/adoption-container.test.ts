@@ -210,7 +210,7 @@ it('goes back if a check fails in the container, and leaves the next agent untou
   const before = await untouched();
 
   const output = await two.fail('adopt', '--no-snapshot');
-  expect(output).toMatch(/node2 was not adopted, and the old agent is running again.*database.*dial tcp/);
+  expect(output).toMatch(/host02 was not adopted, and the old agent is running again.*database.*dial tcp/);
   expect(output).toContain('--continue-past');
   expect([await passes(), await untouched()]).toEqual([true, before]);
 });
