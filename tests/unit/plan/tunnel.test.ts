@@ -179,6 +179,16 @@ describe('a running cluster', () => {
     );
   });
 
+  it('takes no new host while it moves in', () => {
+    const [one, two] = [tunneled(1), tunneled(2)];
+    const alone = deployed(servers(1));
+    const issuesOf = (topology: Topology, facts: Facts) =>
+      issuesToResolve(planApply(topology, inspected(topology, { ...bareFacts(topology), ...facts })));
+    expect(issuesOf(two, alone)).toContain('blocker tunnel-needs-hosts');
+    for (const issues of [issuesOf(one, alone), issuesOf(two, running(one))])
+      expect(issues.filter((issue) => issue.startsWith('blocker'))).toEqual([]);
+  });
+
   it('needs no change, also while a host is unreachable', () => {
     expect(tunnelSteps(planApply(three, running(three)))).toEqual([]);
     expect(tunnelSteps(planApply(three, withUnreachable(running(three), 'docker03')))).toEqual([]);

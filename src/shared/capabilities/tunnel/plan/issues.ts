@@ -113,6 +113,13 @@ export const absentBlocker = (hosts: readonly string[]): PlanIssue => ({
   hint: msg`Make these hosts reachable and apply without a limit, or remove their nodes from the document.`,
 });
 
+export const tooEarlyBlocker = (hosts: readonly string[]): PlanIssue => ({
+  severity: 'blocker',
+  code: 'tunnel-needs-hosts',
+  message: msg`The cluster must move into the tunnel before these hosts can join it: ${nameList(hosts)}`,
+  hint: msg`Take these hosts out of the document, keep \`tunnel: true\`, and apply. Then add them again.`,
+});
+
 export const outsideNote = ({ port }: DesiredTunnel): PlanIssue => ({
   severity: 'note',
   code: 'tunnel-outside',
