@@ -179,7 +179,7 @@ describe('a cluster that is secured by one switch', () => {
     questions,
   }) => {
     await app.menu('save');
-    await expect.poll(() => readFileSync(file.path, 'utf8')).toContain('acl: true');
+    await expect.poll(() => readFileSync(file.path, 'utf8')).toContain('secure: true');
     await app.restart();
     await plan.begin();
     await questions.passphrase(PASSPHRASE);
