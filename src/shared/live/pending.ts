@@ -51,11 +51,12 @@ export function isPendingChange(liveState: LiveState, edits: Edits): (problem: L
       case 'container-not-running':
         return isNew(node);
       case 'resolver-down':
-      case 'tunnel-down':
       case 'registrar-down':
       case 'registrar-lagging':
       case 'env-file-outdated':
         return isNew(node) || isDrawn(node) || edits.expected.has(code);
+      case 'tunnel-down':
+        return isDrawn(nodeOn.get(host) ?? '') || edits.expected.has(code);
       case 'node-missing':
         return isDrawn(node);
       case 'host-unreachable':

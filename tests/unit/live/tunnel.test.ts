@@ -1,9 +1,11 @@
 /** What `status` says about the tunnel. */
 import { expect, it } from 'vitest';
+import { type Edits, isPendingChange } from '../../../src/shared/live/pending.js';
+import { problem } from '../../../src/shared/live/problems.js';
 import { statusOf } from '../../../src/shared/live/status.js';
 import type { TunnelState } from '../../../src/shared/live/survey.js';
 import { complete } from '../../../src/shared/reading.js';
-import { english } from '../../../src/shared/text/index.js';
+import { english, msg } from '../../../src/shared/text/index.js';
 import { healthy, hostSurvey, liveStateOf, withSurvey } from './fixture.js';
 
 const silentTo = (...nodes: number[]): TunnelState => ({
@@ -37,3 +39,24 @@ it('names a host that is cut off once', () => {
 it('leaves a host that cannot be read to its own problem', () => {
   expect(problemsWith(silentTo(3), silentTo(3))).toEqual([]);
 });
+
+it.each([true, false])(
+  'takes a missing tunnel for pending only if its host was just added: %s',
+  (isAdded) => {
+    const live = liveStateOf(healthy());
+    const datacenters = live.datacenters.map((one) => ({
+      ...one,
+      nodes: one.nodes.map((node) => ({ ...node, status: 'missing' as const })),
+    }));
+    const edits: Edits = {
+      offers: () => healthy().offers,
+      hostOf: new Map([['node3', 'host-node3']]),
+      wasRemoved: () => false,
+      wasAdded: () => isAdded,
+      wasEdited: () => false,
+      expected: new Set(),
+    };
+    const down = problem('tunnel-down', { datacenter: 'dc1', host: 'host-node3' }, msg`found`);
+    expect(isPendingChange({ ...live, datacenters }, edits)(down)).toBe(isAdded);
+  },
+);
