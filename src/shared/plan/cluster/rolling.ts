@@ -169,9 +169,15 @@ export function writesStop(builder: PlanBuilder, nodes: readonly DesiredNode[], 
     const created = new Set(
       builder.steps.flatMap(({ node, action }) => (action.kind === 'container-run' ? [node] : [])),
     );
-    const running = servers.filter((node) => !created.has(node));
+    const isBeforeStart = (step: Step): boolean =>
+      traitsOf(step).agent === 'engine' && created.has(step.node);
     const stopped = builder.steps.flatMap((step) =>
-      step.node !== undefined && running.includes(step.node) && stopsAgent(step, facts) ? [step.node] : [],
+      step.node !== undefined &&
+      servers.includes(step.node) &&
+      stopsAgent(step, facts) &&
+      !isBeforeStart(step)
+        ? [step.node]
+        : [],
     );
     const [first, second] = new Set(stopped);
     if (first === undefined) continue;
