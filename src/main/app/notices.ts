@@ -3,7 +3,7 @@ import { cleaned } from '../../shared/clean.js';
 import { type Alert, keyOf } from '../../shared/live/alerts.js';
 import { afterExpected, healthyTitle, qualifiedHealth } from '../../shared/live/application-health.js';
 import type { KnownCluster } from '../../shared/live/cluster-summary.js';
-import { unreachableText } from '../../shared/live/hosts.js';
+import { lostHostsTitle } from '../../shared/live/hosts.js';
 import { foldedByCause } from '../../shared/live/names/fold.js';
 import { hasTrait } from '../../shared/live/problem-codes.js';
 import { isLostHost, isMissed } from '../../shared/live/problems.js';
@@ -54,14 +54,6 @@ const toTell = ({ began, notes = [] }: Alert): LiveProblem[] =>
     .filter(({ severity }) => severity !== 'note')
     .toSorted((a, b) => urgencyOf(b) - urgencyOf(a))
     .flatMap((one) => [one, ...(isLostHost(one) ? (one.details ?? []).filter(isMissed) : [])]);
-
-/** A title would otherwise lead with the symptoms. */
-function lostHostsTitle({ began }: Alert): Text | undefined {
-  const hosts = began.flatMap((one) =>
-    isLostHost(one) && one.code === 'host-unreachable' ? (one.host ?? []) : [],
-  );
-  return hosts.length === 0 ? undefined : unreachableText(hosts);
-}
 
 export class Notices {
   readonly #waiting = new Map<
@@ -120,7 +112,7 @@ export class Notices {
       }, GAP_MS);
       this.show({
         path,
-        title: `${say(name)}: ${say(lostHostsTitle(alert) ?? state)}`,
+        title: `${say(name)}: ${say(lostHostsTitle(alert.began) ?? state)}`,
         // Notification servers interpret markup, including links and images, and parts of this text come from hosts.
         body: [...lines.slice(0, MAX_LINES), ...(lines.length > MAX_LINES ? ['…'] : [])]
           .join('\n')

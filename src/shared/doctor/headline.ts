@@ -10,6 +10,7 @@ import {
   servicesDownIn,
 } from '../live/application-health.js';
 import { areAllServing, expectedVerdicts, isSiteDown, isUnmet } from '../live/expected/text.js';
+import { lostHostsTitle } from '../live/hosts.js';
 import { isUnread } from '../live/outline.js';
 import { clusterPresence, hasMembers, type LastObservation } from '../live/presence.js';
 import { isHealthUnknown } from '../live/status.js';
@@ -98,8 +99,21 @@ function errorHeadline({ code, problems: [first] }: ProblemRow, { machineOf }: H
 
 type Watched = LastObservation & { readonly watching: boolean };
 
-/** Returns the cluster's health. It leads with what the document expects, unless something else is worse. */
+/** Returns the cluster's health. A host that is down comes before what follows from it. */
 export function headlineOf(live: Watched, context: HeadlineContext): Health {
+  const health = expectedHeadline(live, context);
+  const lost = lostHostsTitle(context.diagnosis.problems.flatMap((row) => row.problems));
+  if (lost === undefined || health.asOf === undefined) return health;
+  return {
+    ...health,
+    tone: 'bad',
+    text: context.say(lost),
+    details: [health.text, ...(health.details ?? [])],
+  };
+}
+
+/** Leads with what the document expects, unless something else is worse. */
+function expectedHeadline(live: Watched, context: HeadlineContext): Health {
   const health = clusterHeadline(live, context);
   const expected = live.liveState?.expected ?? [];
   // Nothing is current before the cluster has answered, except a site's response.

@@ -3,8 +3,9 @@ import { oncePer } from '../memo.js';
 import { visibleIn } from '../reading.js';
 import { type Message, msg, namesOr, plural } from '../text/index.js';
 import { defined } from '../values/defined.js';
+import { isLostHost } from './problems.js';
 import type { HostHealth, Survey } from './survey.js';
-import type { HostFigures, LiveNode, LiveProblemCode, LiveState } from './types.js';
+import type { HostFigures, LiveNode, LiveProblem, LiveProblemCode, LiveState } from './types.js';
 
 function freeDiskKibOf({ disks, vitals }: HostHealth): number | undefined {
   const withData = (visibleIn(disks) ?? []).filter(({ unit, holds }) => unit === 'k' && holds !== 'workdir');
@@ -85,3 +86,11 @@ export const HOST_WORDS = {
   muted: { tone: 'muted', text: msg`Muted` },
   unknown: { tone: 'muted', text: msg`Unknown` },
 } as const;
+
+/** Names the hosts that are down, for a title that would otherwise lead with their symptoms. */
+export function lostHostsTitle(problems: readonly LiveProblem[]): Message | undefined {
+  const hosts = problems.flatMap((one) =>
+    isLostHost(one) && one.code === 'host-unreachable' ? (one.host ?? []) : [],
+  );
+  return hosts.length === 0 ? undefined : unreachableText(hosts);
+}

@@ -44,3 +44,6 @@ export function portsOfSite(address: string): number[] {
   const port = URL.parse(address)?.port;
   return port ? [Number(port)] : [80, 443];
 }
+
+/** Returns the host and port of a shown address. */
+export const siteName = (shown: string): string => shown.split('/')[2] ?? shown;

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { Notices } from '../../../src/main/app/notices.js';
 import { styleIn } from '../../../src/main/cli/print/style.js';
 import { statusLines } from '../../../src/main/features/status/cli/print.js';
+import { headlineOf } from '../../../src/shared/doctor/headline.js';
 import { problemRows } from '../../../src/shared/doctor/overview.js';
 import type { Evidence } from '../../../src/shared/live/evidence.js';
 import type { SiteVisit } from '../../../src/shared/live/expected/evidence.js';
@@ -80,17 +81,28 @@ it('is the one problem of status, with what it ran below it', () => {
   expect(below.join()).not.toContain('expect list');
 });
 
-it('is the one row of the window', () => {
-  const { problems } = problemRows(liveStateOf(DEAD), {
+it('is the one row of the window, and its headline', () => {
+  const liveState = liveStateOf(DEAD);
+  const diagnosis = problemRows(liveState, {
     hostOf: new Map(ALL.map((node) => [node, `host-${node}`])),
     wasEdited: () => false,
     wasRemoved: () => false,
     expected: new Set(),
     offers: () => DEAD.offers,
   });
-  expect(problems.map(({ summary }) => english(summary))).toEqual([
+  expect(diagnosis.problems.map(({ summary }) => english(summary))).toEqual([
     `host-node4 is unreachable; not answering: ${SITE}, web, mail`,
   ]);
+  const context = {
+    diagnosis,
+    crashCount: 0,
+    listsNodes: true,
+    say: english,
+    time: String,
+    machineOf: String,
+  };
+  const { text, details } = headlineOf({ liveState, watching: true, hostPresence: 'present' }, context);
+  expect([text, details?.[0]]).toEqual(['host-node4 is unreachable', 'shop.example is down']);
 });
 
 it.each<[string, string, ...Change[]]>([

@@ -2,6 +2,7 @@ import { CircleAlert, CircleCheck, CircleDashed, History, ListChecks, TriangleAl
 import type { Health } from '../../../shared/doctor/headline.js';
 import type { Outline } from '../../../shared/live/outline.js';
 import { dateTimeText, msg, plural } from '../../../shared/text/index.js';
+import { siteName } from '../../../shared/values/expected.js';
 import { diagnose } from '../../commands/doctor.js';
 import { EXPECT, showExpect } from '../../commands/expect.js';
 import { useLanguage, useSay } from '../../i18n/index.js';
@@ -38,14 +39,17 @@ export function Headline({ state, unfinished }: { readonly state: Outline; reado
   const { servers, clients, datacenters, at } = state;
   const hosts = servers + clients;
   const Icon = lastKnown === null ? ICONS[health.tone] : History;
-  const address = useDocument(({ valid }) => valid?.topology.connection?.address);
+  const topology = useDocument(({ valid }) => valid?.topology);
+  const address = topology?.connection?.address;
   const otherCluster = useOtherCluster();
   const isValid = useDocument(({ valid }) => valid !== null);
   const title = lastKnown?.health ?? health.text;
-  // A site's name keeps its case.
-  const namesSite = state.applications?.expected?.some(
-    (one) => 'address' in one && title.startsWith(URL.parse(one.address)?.host ?? one.address),
+  const sites = state.applications?.expected?.flatMap((one) =>
+    'address' in one ? siteName(one.address) : [],
   );
+  // The name of a site or a host keeps its case.
+  const names = [...(sites ?? []), ...(topology?.hosts.map(({ name }) => name) ?? [])];
+  const beginsWithName = names.some((name) => title.startsWith(name));
   const facts = [
     ...(lastKnown === null ? (health.details ?? []) : []),
     address,
@@ -61,7 +65,7 @@ export function Headline({ state, unfinished }: { readonly state: Outline; reado
         <Icon size={24} aria-hidden />
       </span>
       <div className={styles.verdict}>
-        <h1 data-testid="overview-health" data-names-site={namesSite || undefined}>
+        <h1 data-testid="overview-health" data-begins-with-name={beginsWithName || undefined}>
           {title}
         </h1>
         <p data-testid="overview-details">{facts.filter(Boolean).join(' · ')}</p>

@@ -1,5 +1,6 @@
 /** The words with which a title leads if the document has `expect`. Pure. */
 import { type Message, msg, namesOr, plural } from '../../text/index.js';
+import { siteName } from '../../values/expected.js';
 import type { ExpectedState, ServiceState, SiteState } from './types.js';
 
 const isSite = (one: ExpectedState): one is SiteState => 'address' in one;
@@ -21,8 +22,9 @@ function sitesPart(sites: readonly SiteState[]): Message[] {
     sites.some((site) => site.state === state),
   );
   if (worst === undefined) return [];
-  const hostOf = ({ address }: SiteState): string => address.split('/')[2] ?? address;
-  const hosts = [...new Set(sites.filter(({ state }) => state === worst).map(hostOf))];
+  const hosts = [
+    ...new Set(sites.filter(({ state }) => state === worst).map(({ address }) => siteName(address))),
+  ];
   const names = namesOr(hosts, msg`${hosts.length} sites`);
   return [
     {
