@@ -16,6 +16,7 @@ import { remedyFilter } from '../lib/remedy-filter.js';
 import { offers } from '../stores/connection.js';
 import { useDocument } from '../stores/document.js';
 import { fieldOfCheck } from '../stores/host-problems.js';
+import { machineOf } from '../stores/machines.js';
 import { useProblems } from '../stores/problems.js';
 import { useUi } from '../stores/ui.js';
 import { EditButtons } from './EditButtons.js';
@@ -239,7 +240,11 @@ function CheckRow({
 }
 
 function PendingRow({ pending, remedies }: WithRemedies & { readonly pending: readonly LiveProblem[] }) {
-  const subjects = [...new Map(pending.map(pendingSubject).map((one) => [english(one), one])).values()];
+  const subjects = [
+    ...new Map(
+      pending.map((one) => pendingSubject(one, machineOf)).map((one) => [english(one), one]),
+    ).values(),
+  ];
   return (
     <TextRow
       kind="pending"

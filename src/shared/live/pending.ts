@@ -75,7 +75,11 @@ export function isPendingChange(liveState: LiveState, edits: Edits): (problem: L
 }
 
 /** Returns the part of the cluster that a pending change affects: `service web on client1`. */
-export function pendingSubject({ code, service, node, host, datacenter }: LiveProblem): Text {
+export function pendingSubject(
+  { code, service, node, host, datacenter }: LiveProblem,
+  machineOf: (node: string) => string,
+): Text {
   if (code === 'not-in-topology') return msg`the removal of ${node ?? ''}`;
-  return service === undefined ? (node ?? host ?? datacenter) : msg`service ${service} on ${node ?? ''}`;
+  const machine = node === undefined ? host : machineOf(node);
+  return service === undefined ? (machine ?? datacenter) : msg`service ${service} on ${machine ?? ''}`;
 }

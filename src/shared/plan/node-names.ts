@@ -18,5 +18,13 @@ const ISSUES: ReadonlySet<string> = new Set<IssueCode>([
 ]);
 
 /** Returns whether nodes leave, move or are renamed. The document then has a node's new host, while the plan also speaks of its old one. */
-export const isAboutNodeNames = ({ steps, issues }: Pick<Plan, 'steps' | 'issues'>): boolean =>
-  steps.some(({ action }) => STEPS.has(action.kind)) || issues.some(({ code }) => ISSUES.has(code));
+export function isAboutNodeNames({ steps, issues }: Pick<Plan, 'steps' | 'issues'>): boolean {
+  const recreated = new Set(
+    steps.flatMap(({ action }) => (action.kind === 'container-replace' ? action.oldId : [])),
+  );
+  // It only gets another address or role.
+  const returnsToItsHost = (action: StepAction): boolean =>
+    action.kind === 'leave' && recreated.has(action.container?.id ?? '');
+  const hasSuchStep = steps.some(({ action }) => STEPS.has(action.kind) && !returnsToItsHost(action));
+  return hasSuchStep || issues.some(({ code }) => ISSUES.has(code));
+}

@@ -324,7 +324,10 @@ describe('an edit that is not applied yet', () => {
     const liveState = liveStateOf(withDocument(seen, document));
     const { problems, pending } = problemRows(liveState, context);
     expect(statusOf(liveState).healthy).toBe(false);
-    return { problems: problems.map(({ code }) => code), pending: pending.map(pendingSubject).map(english) };
+    return {
+      problems: problems.map(({ code }) => code),
+      pending: pending.map((one) => english(pendingSubject(one, String))),
+    };
   };
 
   it('adds a service, unlike a service that was applied and is lost', () => {

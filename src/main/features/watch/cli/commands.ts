@@ -10,13 +10,17 @@ import { keyOf } from '../../../../shared/live/alerts.js';
 import type { ApplicationHealth } from '../../../../shared/live/application-health.js';
 import { type Alert, hasError, type LiveProblem } from '../../../../shared/live/index.js';
 import { foldedByCause } from '../../../../shared/live/names/fold.js';
+import type { Hosts } from '../../../../shared/text/by-host.js';
 import { msg } from '../../../../shared/text/index.js';
+import { hostsOfUnmoved } from '../../../../shared/topology/index.js';
 import type { Topology } from '../../../../shared/topology/types.js';
 import type { App } from '../../../cli/app.js';
 import { loadTopology } from '../../../cli/documents.js';
 import { EXIT } from '../../../cli/exit.js';
+import { withHostNames } from '../../../cli/host-names.js';
 import { type Style, styleIn } from '../../../cli/print/style.js';
 import type { VaultOptions } from '../../../cli/vault.js';
+import { asApplied } from '../../../engine/lineage/applied.js';
 import { notCheckedLines } from '../../status/cli/not-checked.js';
 import { healthText } from '../../status/cli/print.js';
 import { adviceLines, adviser } from '../../status/cli/remedies.js';
@@ -124,11 +128,13 @@ export async function watch(
   const wasHealthy = new Map<string, boolean>();
   const emit = (
     change: Change,
+    hosts: Hosts,
     applications: ApplicationHealth | undefined,
     gaps: readonly string[],
   ): void => {
+    const named = withHostNames(change, hosts, 'watch');
     const [first, ...more] = [
-      ...entriesOf(change, applications, app.style).flat(),
+      ...entriesOf(named, applications, app.style).flat(),
       ...gaps.map((line) => `  ${line}`),
     ];
     if (app.json) app.event(change);
@@ -142,7 +148,7 @@ export async function watch(
       wasHealthy.get(file) === healthy;
     wasHealthy.set(file, healthy);
     const plain = styleIn(app.language, false);
-    const summary = summaryOf(entriesOf(change, applications, plain), plain.say);
+    const summary = summaryOf(entriesOf(named, applications, plain), plain.say);
     if (onChange !== undefined && !isOnlyNotes)
       void commands.add(() => runCommand(app, onChange, change, summary));
     if (untilProblem === true && hasError(began)) over.abort();
@@ -156,6 +162,7 @@ export async function watch(
       const began = alert.began.map(adviser(file, topology, open));
       emit(
         { type: 'change', at: new Date().toISOString(), file, cluster: topology.name, ...alert, began },
+        hostsOfUnmoved(topology, asApplied(topology)),
         applications,
         notCheckedLines(current, app.style, app.options.verbose === true),
       );
