@@ -57,7 +57,6 @@ beforeAll(async () => {
   for (const [index, host] of HOSTS.entries()) operator.set(['hosts', index, 'advertise'], natAddress(host));
   operator.set(['tunnel'], false);
   await onRented(THIRD, `echo '{"bip": "172.18.0.1/16"}' >/etc/docker/daemon.json`);
-  operator.set(['tunnel'], false);
   await moveToProviders(OPEN, HOSTS);
 }, 600_000);
 

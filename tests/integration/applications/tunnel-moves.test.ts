@@ -46,9 +46,7 @@ const agentStarts = () =>
 /** Applies the document while a container calls a service with two instances, and one with a single instance. */
 async function expectMoveWithoutOutage(...options: string[]): Promise<void> {
   const database = () => lostDuring(CALLER, 'db', DB_PORT, () => operator.apply(...options));
-  const { sent, lost } = await lostDuring(CALLER, 'web', WEB_PORT, database);
-  // On a busy machine, 2 of 275 calls were lost.
-  expect(lost / sent).toBeLessThan(0.03);
+  expect(await lostDuring(CALLER, 'web', WEB_PORT, database)).toMatchObject({ lost: 0 });
   await operator.expectNoChange();
 }
 
@@ -188,7 +186,7 @@ it.skipIf(!reaches(consulVersion(), '1.9.0'))(
     }));
     operator.write(joinHosts(operator.document, joining));
     expect(operator.topology.tunnel).toBe(true);
-    await lostDuring(HOME, 'db', DB_PORT, () => operator.apply());
+    expect(await lostDuring(HOME, 'db', DB_PORT, () => operator.apply())).toMatchObject({ lost: 0 });
     await operator.expectNoChange();
     await onRented(THIRD, serving('caller', '--stop-timeout 0'));
     await untilCalled(THIRD, 'db', DB_PORT);

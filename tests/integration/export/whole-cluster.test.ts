@@ -1,13 +1,21 @@
 /** An export deploys the whole default cluster, and Raftyard can take it over. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { TUNNEL_SCRIPT } from '../../../src/shared/export/tunnel-steps.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { withFirewalld } from '../../support/shortcuts.js';
 import { STOP_OUTSIDE, startOutside } from '../support/names.js';
 import { install } from '../support/packages.js';
 import { nothingChanged } from '../support/playbook.js';
 import { bareHosts, CONSUL, outer, range, rootScript, until } from '../support/range.js';
+import {
+  installWireguardGo,
+  offerTools,
+  peersOn,
+  publicKeyOn,
+  removeWireguard,
+} from '../support/wireguard.js';
 import { ON_HOST, Operator } from './by-readme.js';
 
 withFirewalld();
@@ -135,6 +143,31 @@ it('deploys the default cluster with the scripts alone', async () => {
   await operator.must('acl-reset', operator.file, '--yes');
   for (const step of [1, 2, 3]) await refused(step, FIRST, 'These secrets are outdated');
 }, 840_000);
+
+it.each(['scripts', 'ansible'])('deploys it in the tunnel with %s', { timeout: 840_000 }, async (format) => {
+  await withDiscovery(2, '--servers', '1');
+  operator.set(['tunnel'], true);
+  onTestFinished(async () => void (await Promise.all(operator.hosts.map(removeWireguard))));
+  await installWireguardGo(operator.topology);
+  await offerTools(operator.topology);
+  await operator.export(format);
+  await operator.handOutSecrets();
+  if (format === 'ansible') {
+    await operator.play();
+    expect((await operator.play()).recap).toEqual(nothingChanged(2));
+  } else {
+    await refused(1, FIRST, 'The tunnel is not running');
+    const lines = await everywhere(`sh ${ON_HOST}/${TUNNEL_SCRIPT} key`);
+    await everywhere(`sh ${ON_HOST}/${TUNNEL_SCRIPT} start ${lines.join(' ')}`);
+    await operator.follow([1, 2, 3, 4]);
+  }
+  await startWeb();
+  await reachesWeb();
+  const key = await publicKeyOn(SECOND, operator.topology);
+  expect((await operator.must('status', operator.file)).text).toContain('and that of the services');
+  await takeOver();
+  expect(await peersOn(FIRST, operator.topology)).toEqual([key]);
+});
 
 const COMPOSE_PACKAGES =
   `attr certifi chardet charset-normalizer distro distutils docker dockerpty docopt dotenv idna jsonschema lib2to3

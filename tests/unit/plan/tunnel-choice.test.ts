@@ -1,5 +1,6 @@
 /** When the tunnel is written by default, and when a plan demands a choice. */
 import { describe, expect, it } from 'vitest';
+import { parse, stringify } from 'yaml';
 import { joinHosts } from '../../../src/shared/features/inventory/join-hosts.js';
 import { documentFromHosts } from '../../../src/shared/features/inventory/new-document.js';
 import { planApply } from '../../../src/shared/plan/index.js';
@@ -51,6 +52,21 @@ describe('a plan', () => {
   it('is blocked by service discovery between public addresses, and prints both lines', () => {
     expect(hintsOf(documentAt(PUBLIC))).toEqual([expect.stringMatching(/tunnel: true.*tunnel: false/)]);
   });
+
+  it.each([true, false])(
+    'is blocked by public WAN addresses only if services use them: %s',
+    (wanServices) => {
+      const values = parse(documentAt(['10.0.0.11', '10.0.1.11']));
+      const [{ nodes }] = values.datacenters;
+      const text = stringify({
+        ...values,
+        wanServices,
+        hosts: values.hosts.map((host: object, index: number) => ({ ...host, advertiseWan: PUBLIC[index] })),
+        datacenters: nodes.map((node: object, index: number) => ({ name: `dc${index + 1}`, nodes: [node] })),
+      });
+      expect(hintsOf(text)).toHaveLength(wanServices ? 1 : 0);
+    },
+  );
 
   it.each([
     ['a tunnel', withTunnelChoice(documentAt(PUBLIC), true)],

@@ -10,6 +10,7 @@ import type { TunnelFacts } from '../../../src/shared/plan/capability-data/tunne
 import { formerAddress, hasLostAddress } from '../../../src/shared/plan/cluster/addresses.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
+import { isAboutNodeNames } from '../../../src/shared/plan/node-names.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
 import { hostOf, readTopology, serialiseTopology, setField } from '../../../src/shared/topology/index.js';
@@ -179,14 +180,16 @@ describe('a running cluster', () => {
     );
   });
 
-  it('takes no new host while it moves in', () => {
-    const [one, two] = [tunneled(1), tunneled(2)];
-    const alone = deployed(servers(1));
-    const issuesOf = (topology: Topology, facts: Facts) =>
-      issuesToResolve(planApply(topology, inspected(topology, { ...bareFacts(topology), ...facts })));
-    expect(issuesOf(two, alone)).toContain('blocker tunnel-needs-hosts');
-    for (const issues of [issuesOf(one, alone), issuesOf(two, running(one))])
-      expect(issues.filter((issue) => issue.startsWith('blocker'))).toEqual([]);
+  it.each([
+    ['in', () => tunneled(2), () => deployed(servers(1))],
+    ['out', () => servers(2), () => running(tunneled(1))],
+  ])('moves %s before a new server starts', (_way, wanted, present) => {
+    const topology = wanted();
+    const plan = planApply(topology, inspected(topology, { ...bareFacts(topology), ...present() }));
+    expect(issuesToResolve(plan).filter((issue) => issue.startsWith('blocker'))).toEqual([]);
+    const [move] = stepsOfKind(plan, 'container-replace');
+    expect(stepsOfKind(plan, 'container-run').map((step) => runsAfter(plan, step, move))).toEqual([true]);
+    expect(isAboutNodeNames(plan)).toBe(false);
   });
 
   it('needs no change, also while a host is unreachable', () => {

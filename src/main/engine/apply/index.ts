@@ -9,7 +9,7 @@ import { completedBy, isCritical } from '../../../shared/plan/open-work/rules.js
 import { hostsAtOnce } from '../../../shared/plan/scale.js';
 import { runsServer } from '../../../shared/plan/server-data.js';
 import { changesHost, STEP_KINDS } from '../../../shared/plan/step-kinds.js';
-import type { Plan } from '../../../shared/plan/types.js';
+import type { Plan, Step } from '../../../shared/plan/types.js';
 import { progressAfter } from '../../../shared/run/history.js';
 import { withSavedSnapshots } from '../../../shared/run/snapshots.js';
 import { msg } from '../../../shared/text/index.js';
@@ -67,6 +67,24 @@ function placesOf(topology: Topology, { steps }: Plan): readonly NodeLocation[] 
     ...place,
     ...defined({ formerAddress: former.get(place.name) }),
   }));
+}
+
+/** Returns the nodes that a step must reckon with. A server that starts only after another has moved is no member during that move. */
+function membersDuring(
+  places: readonly NodeLocation[],
+  { steps }: Plan,
+): (step: Step) => ReadonlyMap<string, NodeLocation> {
+  const moves = steps.filter(
+    ({ action }) => action.kind === 'container-replace' && action.from !== undefined,
+  );
+  const later = steps.flatMap(({ node, action, needs }) =>
+    action.kind === 'container-run' && moves.some(({ id }) => needs.includes(id)) ? [node] : [],
+  );
+  const all = new Map(places.map((place) => [place.name, place]));
+  const present = new Map([...all].filter(([name]) => !later.includes(name)));
+  const isOfMove = ({ id, node, action }: Step): boolean =>
+    moves.some((move) => move.id === id || (move.node === node && action.kind === 'leave'));
+  return (step) => (later.length > 0 && isOfMove(step) ? present : all);
 }
 
 /** Returns the state that the steps of a run share. */
@@ -127,7 +145,7 @@ export async function applyPlan(
   const cutOff = abortAfterGrace(signal);
   const emit = eventWriter(history.journal, context);
   const places = placesOf(topology, plan);
-  const nodes = new Map(places.map((place) => [place.name, place]));
+  const nodesOf = membersDuring(places, plan);
   const restarts = gatedRestarts(plan);
   const applications = new ApplicationRun(options.shown ?? plan, options.continuePast);
   const clock = initialState(topology, plan, applications);
@@ -203,13 +221,15 @@ export async function applyPlan(
             }),
           output: (text) => emit({ type: 'output', step: step.id, host: step.host, text }),
           apply: clock,
-          nodes,
+          nodes: nodesOf(step),
         };
         const restart = restarts.get(step.id);
         if (restart !== undefined)
-          await refuseFullDisk(stepContext.connection, nodes.get(restart.node ?? ''), restart).catch(
-            (error: unknown) => restoreOldFiles(stepContext, error),
-          );
+          await refuseFullDisk(
+            stepContext.connection,
+            stepContext.nodes.get(restart.node ?? ''),
+            restart,
+          ).catch((error: unknown) => restoreOldFiles(stepContext, error));
         mayHaveChanged ||= changesHost(step);
         const result = await executeStep(stepContext, batches, options.steps).catch((error: unknown) => {
           throw withWayBack(plan, step, error);

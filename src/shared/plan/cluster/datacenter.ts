@@ -92,6 +92,14 @@ function withRestart(work: NodeWork): NodeWork {
 const isServer = ({ node }: NodeWork): boolean => node.role === 'server';
 const isClient = (work: NodeWork): boolean => !isServer(work);
 
+/** A server that has lost only its container still has its place in Raft, and the others may need it for quorum. */
+const isNewServer = ({ node, need, facts }: NodeWork): boolean =>
+  need === 'run' && facts.workdir.state?.clusterId !== node.clusterId;
+
+/** A new agent has only the tunnel that the document asks for, so it cannot reach a server at the address that this server gives up. */
+const movesPastTunnel = ({ node, facts, move }: NodeWork): boolean =>
+  move !== undefined && (node.tunnel !== undefined || facts.tunnel?.installed !== undefined);
+
 /** Result of planning the servers of a datacenter. */
 export interface PlannedServers {
   /** The step that verifies their quorum; empty if nothing can be done in the datacenter. */
@@ -127,15 +135,19 @@ export function addServers(
   const servers = works.filter(isServer);
   const clients = together ? works.filter(isClient) : [];
   const begun = [...servers, ...clients];
-  const started = addStarts(builder, begun, [], large);
-  const own = servers.flatMap((work) => [started.get(work) ?? [], work.certificates?.repaired ?? []].flat());
-  const replaced = addReplacements(
+  const late = servers.some(movesPastTunnel) ? servers.filter(isNewServer) : [];
+  const early = addStarts(
     builder,
-    servers,
-    leadership,
-    atOnce,
-    leadership === 'led' ? [...own, ...turn] : [],
+    begun.filter((work) => !late.includes(work)),
+    [],
+    large,
   );
+  const stepsOf = (starts: typeof early): string[] =>
+    servers.flatMap((work) => [starts.get(work) ?? [], work.certificates?.repaired ?? []].flat());
+  const before = leadership === 'led' ? [...stepsOf(early), ...turn] : [];
+  const replaced = addReplacements(builder, servers, leadership, atOnce, before);
+  const started = new Map([...early, ...addStarts(builder, late, replaced, large)]);
+  const own = stepsOf(started);
   const others = addReplacements(builder, clients, leadership, atOnce, []);
   const ids = [...started.values(), ...replaced, ...others];
   // Many clients start over a long time, and join by themselves.

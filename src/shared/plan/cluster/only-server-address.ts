@@ -1,5 +1,6 @@
 /** A change of address that an old Consul cannot follow. */
 
+import type { DesiredNode } from '../../desired/types.js';
 import { groupBy } from '../../group-by.js';
 import { msg } from '../../text/index.js';
 import { addressOf, reaches, sameAddress } from '../../values/index.js';
@@ -13,7 +14,14 @@ const CORRECTS_ADDRESS = '1.9.0';
 
 /** Keeps a working server at its address. One that no longer works there has nothing to lose, and gets a warning. */
 export function onlyServerAddressIssues(builder: PlanBuilder, { nodes, facts }: Draft): void {
-  const servers = nodes.filter(({ role }) => role === 'server');
+  // With a tunnel, a new server starts only after the others have moved.
+  const startsLater = (node: DesiredNode): boolean => {
+    const found = facts[node.host];
+    return (
+      node.tunnel !== undefined && found?.reachable === true && existingContainer(node, found) === undefined
+    );
+  };
+  const servers = nodes.filter((node) => node.role === 'server' && !startsLater(node));
   for (const [node, ...others] of groupBy(servers, ({ datacenter }) => datacenter).values()) {
     const found = facts[node.host];
     if (others.length > 0 || found?.reachable !== true) continue;

@@ -113,13 +113,6 @@ export const absentBlocker = (hosts: readonly string[]): PlanIssue => ({
   hint: msg`Make these hosts reachable and apply without a limit, or remove their nodes from the document.`,
 });
 
-export const tooEarlyBlocker = (hosts: readonly string[]): PlanIssue => ({
-  severity: 'blocker',
-  code: 'tunnel-needs-hosts',
-  message: msg`The cluster must move into the tunnel before these hosts can join it: ${nameList(hosts)}`,
-  hint: msg`Take these hosts out of the document, keep \`tunnel: true\`, and apply. Then add them again.`,
-});
-
 export const outsideNote = ({ port }: DesiredTunnel): PlanIssue => ({
   severity: 'note',
   code: 'tunnel-outside',
@@ -148,8 +141,10 @@ export const pauseIssue = (): PlanIssue => ({
 export function unchosenIssues(topology: Topology): PlanIssue[] {
   const hosts = allNodes(topology).map(({ host }) => host);
   const isChosen = topology.tunnel !== undefined;
-  if (isChosen || !hasDiscovery(topology) || !crossInternet(hosts.map(({ advertise }) => advertise)))
-    return [];
+  const callsOverWan = topology.wanServices === true && topology.datacenters.length > 1;
+  const called = hosts.map(({ advertise, advertiseWan }) => (callsOverWan && advertiseWan) || advertise);
+  const isPublic = [called, hosts.map(({ advertise }) => advertise)].some(crossInternet);
+  if (isChosen || !hasDiscovery(topology) || !isPublic) return [];
   const hint = msg`To encrypt them with WireGuard, add this line to the document, and admit ${`${TUNNEL_DEFAULTS.port}/udp`} in your security groups: \`tunnel: true\`. To leave them unencrypted, add: \`tunnel: false\`.`;
   return [
     {

@@ -7,7 +7,6 @@ import { formerAddress } from '../../../plan/cluster/addresses.js';
 import { type Draft, nodeWorkOf } from '../../../plan/draft.js';
 import type { NodeWork } from '../../../plan/host/work.js';
 import { isSkipped } from '../../../plan/skipped.js';
-import { insideOf } from '../../../values/index.js';
 import { networksOf, tunnelLayout, unitFiles } from '../desired/files.js';
 import {
   dueConfig,
@@ -20,14 +19,7 @@ import {
   wantedConfig,
   withFormerPeers,
 } from './configs.js';
-import {
-  absentBlocker,
-  boundIssues,
-  bypassWarnings,
-  outsideNote,
-  pauseIssue,
-  tooEarlyBlocker,
-} from './issues.js';
+import { absentBlocker, boundIssues, bypassWarnings, outsideNote, pauseIssue } from './issues.js';
 import {
   addConfig,
   addInstallation,
@@ -41,16 +33,6 @@ const movesAgent = ({ node, existing, need }: NodeWork): boolean =>
   need === 'replace' && formerAddress(node, existing) !== undefined;
 
 const createsAgent = ({ need }: NodeWork): boolean => need === 'run';
-
-/** Returns the new hosts of a cluster that is not in its tunnel yet. They would have to join it at addresses that do not admit them. */
-function hostsTooEarly(works: readonly NodeWork[], network: string): string[] {
-  const isInTunnel = insideOf([network]);
-  const isOutside = ({ node, existing }: NodeWork): boolean =>
-    !isInTunnel(formerAddress(node, existing) ?? '');
-  const isNew = (work: NodeWork): boolean =>
-    createsAgent(work) && work.facts.workdir.state?.clusterId !== work.node.clusterId;
-  return works.filter(movesAgent).some(isOutside) ? works.filter(isNew).map(({ node }) => node.host) : [];
-}
 
 const changesPath = ({ node, facts, existing }: NodeWork): boolean => {
   const { installed } = facts.tunnel ?? {};
@@ -114,8 +96,6 @@ export function openTunnel(builder: PlanBuilder, draft: Draft): readonly string[
   if (first === undefined || tunnel === undefined) return [];
   const leftOut = hostsLeftOut(draft);
   if (leftOut.length > 0) builder.issue(absentBlocker(leftOut));
-  const tooEarly = hostsTooEarly(works, tunnel.network);
-  if (tooEarly.length > 0) builder.issue(tooEarlyBlocker(tooEarly));
   if (works.some(({ facts }) => facts.tunnel?.installed === undefined)) builder.issue(outsideNote(tunnel));
 
   const keys = works.flatMap(({ node, facts }) => {
