@@ -28,6 +28,7 @@ import { atOnceBy, writesStop } from './cluster/rolling.js';
 import { addSoleServerRenames } from './cluster/sole-server.js';
 import { addStaleClosing } from './cluster/stale-rules.js';
 import { takenAddressIssues } from './cluster/taken-addresses.js';
+import { tunnelMoveIssues } from './cluster/tunnel-moves.js';
 import { documentIssues } from './document-issues.js';
 import { type Draft, findingPhase, nodeWorkOf, type Phase, phase } from './draft.js';
 import { checkForwarding } from './host/forwarding.js';
@@ -353,6 +354,7 @@ export const APPLY = {
   reregisterNodes,
   openFormerFirewalls,
   prepareHosts,
+  checkTunnelMoves: phase(tunnelMoveIssues),
   checkNetworks: phase(networkIssues),
   snapshotBeforeUpgrade,
   admitAddresses,

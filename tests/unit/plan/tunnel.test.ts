@@ -8,6 +8,7 @@ import { sha256Hex } from '../../../src/shared/digest.js';
 import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
 import type { TunnelFacts } from '../../../src/shared/plan/capability-data/tunnel.js';
 import { formerAddress, hasLostAddress } from '../../../src/shared/plan/cluster/addresses.js';
+import { isOfServerMove, lateNodesIn } from '../../../src/shared/plan/cluster/tunnel-moves.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { planApply } from '../../../src/shared/plan/index.js';
 import { isAboutNodeNames } from '../../../src/shared/plan/node-names.js';
@@ -190,6 +191,39 @@ describe('a running cluster', () => {
     const [move] = stepsOfKind(plan, 'container-replace');
     expect(stepsOfKind(plan, 'container-run').map((step) => runsAfter(plan, step, move))).toEqual([true]);
     expect(isAboutNodeNames(plan)).toBe(false);
+  });
+
+  const growing = (topology: Topology, present: Facts): Plan =>
+    planApply(topology, inspected(topology, { ...bareFacts(topology), ...present }));
+
+  it('stops its only server with a confirmation, and with gates that know no other', () => {
+    const plan = growing(three, deployed(servers(1)));
+    expect(issuesToResolve(plan)).toContain('confirm writes-stop');
+    expect(lateNodesIn(plan.steps)).toHaveLength(2);
+    const gated = plan.steps.filter(({ turn, action }) => turn === 'begins' || action.kind === 'leave');
+    expect(gated.map(isOfServerMove(plan.steps))).toEqual([true, true]);
+  });
+
+  it('keeps that order after an apply that has prepared the new hosts', () => {
+    const present = deployed(servers(1));
+    const prepared = onEach(deployed(three), ({ agent: _agent, ...found }) => ({ ...found, containers: [] }));
+    expect(lateNodesIn(growing(three, { ...prepared, ...present }).steps)).toHaveLength(2);
+  });
+
+  it.each<[string, () => Plan]>([
+    [
+      'a client moves',
+      () => {
+        const client: Edit = [['datacenters', 0, 'nodes', 1, 'role'], 'client'];
+        return growing(tunneled(3, client), deployed(tunneled(2, client, [['tunnel'], false])));
+      },
+    ],
+    [
+      'a server leaves',
+      () => growing(tunneled(3, [['datacenters', 0, 'nodes', 1], undefined]), deployed(servers(2))),
+    ],
+  ])('takes no new host while %s too', (_what, plan) => {
+    expect(issuesToResolve(plan())).toContain('blocker tunnel-move-first');
   });
 
   it('needs no change, also while a host is unreachable', () => {

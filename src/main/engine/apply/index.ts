@@ -4,6 +4,7 @@ import { hooks } from '../../../shared/capabilities/contract/index.js';
 import { RETRY_INTERVAL_SECONDS } from '../../../shared/consul/index.js';
 import type { RaftyardError } from '../../../shared/errors.js';
 import { stepWith } from '../../../shared/plan/builder.js';
+import { isOfServerMove, lateNodesIn } from '../../../shared/plan/cluster/tunnel-moves.js';
 import { repeating } from '../../../shared/plan/issue-text.js';
 import { completedBy, isCritical } from '../../../shared/plan/open-work/rules.js';
 import { hostsAtOnce } from '../../../shared/plan/scale.js';
@@ -74,17 +75,11 @@ function membersDuring(
   places: readonly NodeLocation[],
   { steps }: Plan,
 ): (step: Step) => ReadonlyMap<string, NodeLocation> {
-  const moves = steps.filter(
-    ({ action }) => action.kind === 'container-replace' && action.from !== undefined,
-  );
-  const later = steps.flatMap(({ node, action, needs }) =>
-    action.kind === 'container-run' && moves.some(({ id }) => needs.includes(id)) ? [node] : [],
-  );
+  const late = lateNodesIn(steps);
   const all = new Map(places.map((place) => [place.name, place]));
-  const present = new Map([...all].filter(([name]) => !later.includes(name)));
-  const isOfMove = ({ id, node, action }: Step): boolean =>
-    moves.some((move) => move.id === id || (move.node === node && action.kind === 'leave'));
-  return (step) => (later.length > 0 && isOfMove(step) ? present : all);
+  const present = new Map([...all].filter(([name]) => !late.includes(name)));
+  const isOfMove = isOfServerMove(steps);
+  return (step) => (isOfMove(step) ? present : all);
 }
 
 /** Returns the state that the steps of a run share. */

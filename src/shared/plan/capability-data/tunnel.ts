@@ -56,6 +56,7 @@ export type TunnelIssueCode =
   | 'tunnel-bound'
   | 'tunnel-impossible'
   | 'tunnel-install'
+  | 'tunnel-move-first'
   | 'tunnel-needs-hosts'
   | 'tunnel-network'
   | 'tunnel-outside'

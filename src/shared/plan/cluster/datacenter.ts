@@ -16,6 +16,7 @@ import { addNetworkChecks } from './network-checks.js';
 import { confirmStaleStart, refusedServers } from './rejoin-age.js';
 import { type AtOnce, addReplacements } from './rolling.js';
 import { addJoin, addMembers, addQuorum, addRemoval, addStarts } from './steps.js';
+import { lateServersIn } from './tunnel-moves.js';
 
 function reachable(
   nodes: readonly DesiredNode[],
@@ -92,14 +93,6 @@ function withRestart(work: NodeWork): NodeWork {
 const isServer = ({ node }: NodeWork): boolean => node.role === 'server';
 const isClient = (work: NodeWork): boolean => !isServer(work);
 
-/** A server that has lost only its container still has its place in Raft, and the others may need it for quorum. */
-const isNewServer = ({ node, need, facts }: NodeWork): boolean =>
-  need === 'run' && facts.workdir.state?.clusterId !== node.clusterId;
-
-/** A new agent has only the tunnel that the document asks for, so it cannot reach a server at the address that this server gives up. */
-const movesPastTunnel = ({ node, facts, move }: NodeWork): boolean =>
-  move !== undefined && (node.tunnel !== undefined || facts.tunnel?.installed !== undefined);
-
 /** Result of planning the servers of a datacenter. */
 export interface PlannedServers {
   /** The step that verifies their quorum; empty if nothing can be done in the datacenter. */
@@ -135,7 +128,7 @@ export function addServers(
   const servers = works.filter(isServer);
   const clients = together ? works.filter(isClient) : [];
   const begun = [...servers, ...clients];
-  const late = servers.some(movesPastTunnel) ? servers.filter(isNewServer) : [];
+  const late = leadership === 'led' ? lateServersIn(works) : [];
   const early = addStarts(
     builder,
     begun.filter((work) => !late.includes(work)),

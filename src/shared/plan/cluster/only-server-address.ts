@@ -1,6 +1,5 @@
 /** A change of address that an old Consul cannot follow. */
 
-import type { DesiredNode } from '../../desired/types.js';
 import { groupBy } from '../../group-by.js';
 import { msg } from '../../text/index.js';
 import { addressOf, reaches, sameAddress } from '../../values/index.js';
@@ -8,23 +7,21 @@ import type { PlanBuilder } from '../builder.js';
 import type { Draft } from '../draft.js';
 import { existingContainer } from '../host/compare.js';
 import { formerAddress, hasLostAddress } from './addresses.js';
+import { hasOrGetsTunnel } from './tunnel-moves.js';
 
 /** The first Consul whose only server corrects its own address in Raft. */
 const CORRECTS_ADDRESS = '1.9.0';
 
 /** Keeps a working server at its address. One that no longer works there has nothing to lose, and gets a warning. */
 export function onlyServerAddressIssues(builder: PlanBuilder, { nodes, facts }: Draft): void {
-  // With a tunnel, a new server starts only after the others have moved.
-  const startsLater = (node: DesiredNode): boolean => {
+  const servers = nodes.filter(({ role }) => role === 'server');
+  const byDatacenter = groupBy(servers, ({ datacenter }) => datacenter);
+  for (const node of servers) {
     const found = facts[node.host];
-    return (
-      node.tunnel !== undefined && found?.reachable === true && existingContainer(node, found) === undefined
-    );
-  };
-  const servers = nodes.filter((node) => node.role === 'server' && !startsLater(node));
-  for (const [node, ...others] of groupBy(servers, ({ datacenter }) => datacenter).values()) {
-    const found = facts[node.host];
-    if (others.length > 0 || found?.reachable !== true) continue;
+    if (found?.reachable !== true) continue;
+    // With a tunnel, new servers start only after this one has moved.
+    const movesAlone = hasOrGetsTunnel(node, found) && found.agent?.peers.length === 1;
+    if (byDatacenter.get(node.datacenter)?.length !== 1 && !movesAlone) continue;
     if (reaches(node.version, CORRECTS_ADDRESS) !== false) continue;
     const existing = existingContainer(node, found);
     const former = formerAddress(node, existing);

@@ -17,6 +17,7 @@ import { leadershipOf } from './leadership.js';
 import { addGatedFiles } from './restart-files.js';
 import { addLeaveOfAddress, addStepDown } from './stepping-down.js';
 import { leaveLines, runLine } from './steps.js';
+import { lateNodesIn } from './tunnel-moves.js';
 
 /**
  * Sorts agents by stop order. Unhealthy servers come first, since no other server is safe to stop until they recover; then followers, the
@@ -161,8 +162,9 @@ export function stopsAgent(step: Step, facts: Facts): boolean {
 
 /** Requests confirmation that writes stop while a server is restarted, in datacenters with only one or two servers. */
 export function writesStop(builder: PlanBuilder, nodes: readonly DesiredNode[], facts: Facts): void {
+  const late = lateNodesIn(builder.steps);
   for (const datacenter of new Set(nodes.map((node) => node.datacenter))) {
-    const same = nodes.filter((node) => node.datacenter === datacenter);
+    const same = nodes.filter((node) => node.datacenter === datacenter && !late.includes(node.node));
     const servers = same.filter(({ role }) => role === 'server').map(({ node }) => node);
     if (servers.length > 2 || leadershipOf(same, facts) !== 'led') continue;
     // Docker is also restarted on a new host, before its server starts.

@@ -146,12 +146,14 @@ export function unchosenIssues(topology: Topology): PlanIssue[] {
   const isPublic = [called, hosts.map(({ advertise }) => advertise)].some(crossInternet);
   if (isChosen || !hasDiscovery(topology) || !isPublic) return [];
   const hint = msg`To encrypt them with WireGuard, add this line to the document, and admit ${`${TUNNEL_DEFAULTS.port}/udp`} in your security groups: \`tunnel: true\`. To leave them unencrypted, add: \`tunnel: false\`.`;
+  const hasWan = hosts.some(({ advertiseWan }) => advertiseWan !== undefined);
+  const withoutWan = msg`${hint} With the tunnel, also write each advertiseWan as advertise instead.`;
   return [
     {
       severity: 'blocker',
       code: 'tunnel-unchosen',
       message: msg`With service discovery, calls between the public addresses of ${nameList(hosts.map(({ name }) => name))} would cross the internet unencrypted`,
-      hint: offering(hint, 'tunnel-on', 'tunnel-off'),
+      hint: hasWan ? offering(withoutWan, 'tunnel-off') : offering(hint, 'tunnel-on', 'tunnel-off'),
     },
   ];
 }
