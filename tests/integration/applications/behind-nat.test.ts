@@ -111,7 +111,8 @@ describe('a host with a public address behind NAT', () => {
       .poll(status, SOON)
       .toMatchObject(saying(1, `port ${DB_PORT} of db should be closed to the internet`));
     await onRented(HOME, `ip route del local ${natAddress(HOME)} dev lo`);
-    await apply();
+    const closing = [DB_PORT, WEB_PORT].flatMap((port) => ['--close-port', String(port)]);
+    await operator.must('apply', operator.file, '--yes', ...closing);
     await untilHealthy();
   });
 

@@ -162,6 +162,8 @@ it(
     operator.set(['tunnel'], false);
     await expectMoveWithoutOutage('--overwrite');
     for (const host of HOSTS) expect(await tunnelTraces(host)).toBe('');
+    // Otherwise the hosts stay busy, and the resolver outlasts the cluster.
+    await Promise.all(HOSTS.map((host) => onRented(host, 'docker rm -f caller db web || true')));
     expect(await operator.outside('destroy', '--yes')).toMatchObject({ code: 0 });
   },
   LONG,
@@ -172,7 +174,6 @@ it.skipIf(!reaches(consulVersion(), '1.9.0'))(
   'grows from one host without a tunnel to three with one',
   async () => {
     await Promise.all(HOSTS.map((host) => setHairpin(host, false)));
-    await Promise.all(HOSTS.map((host) => onRented(host, 'docker ps -aq | xargs -r docker rm -f')));
     await admitEverywhere(TUNNEL);
     await operator.initOutside([HOME], '--servers', '1', '--name', 'grown');
     expect(operator.topology.tunnel).toBeUndefined();

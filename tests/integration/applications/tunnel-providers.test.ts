@@ -1,6 +1,7 @@
 /** The default cluster in the tunnel, at three providers whose NAT has no hairpin, and whose security groups admit only SSH and one UDP port. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { tunnelLayout } from '../../../src/shared/capabilities/tunnel/desired/files.js';
 import { hostOf } from '../../../src/shared/topology/index.js';
@@ -208,13 +209,15 @@ it(
   async () => {
     const before = await keys();
     const [passphrase, file] = ['the passphrase after the leak', `${operator.passphrase}.new`];
-    operator.write(passphrase, file);
+    writeFileSync(file, passphrase, { mode: 0o600 });
     const options = ['--all', '--yes', '--new-passphrase-file', file];
     const words = operator.words('rotate', ...options);
     const child = spawn(...operatorCommand(...words), { stdio: 'ignore' });
     const closed = once(child, 'close');
     const hasNewKey = async () => (await onRented(HOME, `wg pubkey <${layout().key}`)) !== before[0];
-    await expect.poll(hasNewKey, { timeout: 600_000, interval: 100 }).toBe(true);
+    const isTimeToKill = async () => child.exitCode !== null || (await hasNewKey());
+    await expect.poll(isTimeToKill, { timeout: 600_000, interval: 100 }).toBe(true);
+    expect(child.exitCode).toBeNull();
     child.kill('SIGKILL');
     await closed;
     operator.write(passphrase, operator.passphrase);
