@@ -16,6 +16,7 @@ import { movedApi } from '../../../topology/listen.js';
 import { openPortsOf } from '../../../topology/public-ports.js';
 import type { Topology } from '../../../topology/types.js';
 import type { SetupPart } from '../../contract/export.js';
+import { tunnelLayout } from '../../tunnel/desired/files.js';
 import { bridgeRules } from '../desired/api-firewall.js';
 import { guardFiles, guardLayout, removalCommands, WATCH_SECONDS } from '../desired/guard.js';
 import { publicAmong } from '../desired/labeled-ports.js';
@@ -26,16 +27,18 @@ export function guardFilesOf({
   privatePorts,
   labeledPorts,
   dns,
+  tunnel,
   clusterId,
   workdir,
 }: DesiredNode): readonly DesiredFile[] {
   const bridge = (containerApi ?? privatePorts ?? labeledPorts)?.bridge;
   if (bridge === undefined) return [];
   const hasPrivateDns = dns?.at === 'bridge' && (privatePorts?.consul.length ?? 0) > 0;
+  const interfaces = tunnel === undefined ? [] : [tunnelLayout(clusterId).name];
   const rules = privatePorts && {
     ...privatePorts,
     bridges: [],
-    ...(hasPrivateDns && { dns: { address: DEFAULT_BRIDGE_ADDRESS, interfaces: [] } }),
+    ...(hasPrivateDns && { dns: { address: DEFAULT_BRIDGE_ADDRESS, interfaces } }),
   };
   return guardFiles(guardLayout(clusterId, workdir), {
     bridge,

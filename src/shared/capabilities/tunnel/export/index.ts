@@ -21,14 +21,12 @@ const KEY_LINES = `groups.raftyard | map('extract', hostvars) | selectattr('raft
 
 export const tunnelExport: ExportPart = {
   omissions: null,
-  setup: (_input, { tunnel, clusterId }) =>
-    tunnel === undefined
-      ? {}
-      : {
-          start: [
-            `systemctl is-active -q ${tunnelLayout(clusterId).unit} || fail 'The tunnel is not running. Start it with ${TUNNEL_SCRIPT} first.'`,
-          ],
-        },
+  setup: ({ format }, { tunnel, clusterId }) => {
+    // The playbook starts the tunnel itself, after its checks.
+    if (tunnel === undefined || format === 'ansible') return {};
+    const refusal = `The tunnel is not running. Start it with ${TUNNEL_SCRIPT} first.`;
+    return { check: [`systemctl is-active -q ${tunnelLayout(clusterId).unit} || fail '${refusal}'`] };
+  },
   files: (node) => {
     const { tunnel } = node;
     return tunnel === undefined ? [] : [onDemand(TUNNEL_SCRIPT, () => tunnelScript(node, tunnel), 0o755)];
