@@ -33,9 +33,12 @@ interface Problems extends ProblemRows {
 
 const NOTHING: ProblemRows = { problems: [], pending: [], unchecked: [] };
 
+export const isApplying = ({ phase, view }: RunState): boolean =>
+  phase === 'applying' && view !== null && view.plan.clusterId === openClusterId();
+
 /** Returns whether the first apply of the open cluster is running, during which it has no leader yet. */
-export const isDeploying = ({ phase, view }: RunState): boolean =>
-  phase === 'applying' && view !== null && isFirstApply(view) && view.plan.clusterId === openClusterId();
+export const isDeploying = (run: RunState): boolean =>
+  isApplying(run) && run.view !== null && isFirstApply(run.view);
 
 /** Returns the problems that a running cluster has until a changed setting is applied. */
 function expectedAfter(applied: Topology, edited: Topology): LiveProblemCode[] {

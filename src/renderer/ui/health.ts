@@ -4,6 +4,7 @@ import type { SeenContainers } from '../../shared/capabilities/registrar/live/cr
 import { crashCount } from '../../shared/capabilities/registrar/live/workloads.js';
 import { type Health, headlineOf } from '../../shared/doctor/headline.js';
 import { toneOfRow } from '../../shared/doctor/row-rank.js';
+import { isUnmet } from '../../shared/live/expected/text.js';
 import type { LastObservation } from '../../shared/live/index.js';
 import { msg } from '../../shared/text/index.js';
 import { type Say, useSay, useTime } from '../i18n/index.js';
@@ -11,7 +12,7 @@ import { offers } from '../stores/connection.js';
 import { useListings } from '../stores/host-containers.js';
 import { useLive } from '../stores/live.js';
 import { machineOf } from '../stores/machines.js';
-import { diagnosisOf, isDeploying } from '../stores/problems.js';
+import { diagnosisOf, isApplying, isDeploying } from '../stores/problems.js';
 import { useRun } from '../stores/run.js';
 
 /** @param listings the hosts that other components have read; the count of crashes then agrees with what they show */
@@ -42,6 +43,17 @@ export function useHealth(): Health {
   const listings = [...useListings((state) => state.listings).values()].filter(
     (listing) => listing !== 'failed',
   );
-  const health = healthOf(useLive(), say, useTime(), listings);
-  return useRun(isDeploying) ? { tone: 'accent', text: say(msg`deploying…`) } : health;
+  const live = useLive();
+  const health = healthOf(live, say, useTime(), listings);
+  const [deploying, applying] = [useRun(isDeploying), useRun(isApplying)];
+  if (deploying) return { tone: 'accent', text: say(msg`deploying…`) };
+  // The run reports on the agents that it restarts, but knows nothing of what is expected.
+  const missesExpected = live.liveState?.expected?.some(isUnmet) === true;
+  if (!applying || missesExpected) return health;
+  return {
+    ...health,
+    tone: 'accent',
+    text: say(msg`Applying…`),
+    details: [health.text, ...(health.details ?? [])],
+  };
 }

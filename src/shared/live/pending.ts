@@ -36,6 +36,12 @@ export function isPendingChange(liveState: LiveState, edits: Edits): (problem: L
   // Its container is unknown while its host cannot be read, or has no Docker yet.
   const isDrawn = (name: string): boolean =>
     nodes.get(name)?.status === 'missing' && edits.wasAdded?.(name) === true;
+  // Two hosts have no such warning, and drawing the third must not raise one.
+  const awaitsThirdHost = (name: string): boolean => {
+    const all = liveState.datacenters.find((one) => one.name === name)?.nodes ?? [];
+    const deployed = all.filter((one) => !isNew(one.name) && !isDrawn(one.name));
+    return deployed.length === 2 && all.length > 2;
+  };
   const nodeOn = new Map([...edits.hostOf].map(([node, host]) => [host, node]));
   return ({ code, node = '', host = '', service, datacenter }) => {
     switch (code) {
@@ -56,7 +62,9 @@ export function isPendingChange(liveState: LiveState, edits: Edits): (problem: L
       case 'env-file-outdated':
         return isNew(node) || isDrawn(node) || edits.expected.has(code);
       case 'tunnel-down':
-        return isDrawn(nodeOn.get(host) ?? '') || edits.expected.has(code);
+        return [isNew, isDrawn].some((is) => is(nodeOn.get(host) ?? '')) || edits.expected.has(code);
+      case 'quorum-at-risk':
+        return awaitsThirdHost(datacenter);
       case 'node-missing':
         return isDrawn(node);
       case 'host-unreachable':

@@ -4,6 +4,7 @@ import { type Edits, isPendingChange } from '../../../src/shared/live/pending.js
 import { problem } from '../../../src/shared/live/problems.js';
 import { statusOf } from '../../../src/shared/live/status.js';
 import type { TunnelState } from '../../../src/shared/live/survey.js';
+import type { LiveNode } from '../../../src/shared/live/types.js';
 import { complete } from '../../../src/shared/reading.js';
 import { english, msg } from '../../../src/shared/text/index.js';
 import { healthy, hostSurvey, liveStateOf, withSurvey } from './fixture.js';
@@ -40,23 +41,27 @@ it('leaves a host that cannot be read to its own problem', () => {
   expect(problemsWith(silentTo(3), silentTo(3))).toEqual([]);
 });
 
-it.each([true, false])(
-  'takes a missing tunnel for pending only if its host was just added: %s',
-  (isAdded) => {
-    const live = liveStateOf(healthy());
-    const datacenters = live.datacenters.map((one) => ({
-      ...one,
-      nodes: one.nodes.map((node) => ({ ...node, status: 'missing' as const })),
-    }));
-    const edits: Edits = {
-      offers: () => healthy().offers,
-      hostOf: new Map([['node3', 'host-node3']]),
-      wasRemoved: () => false,
-      wasAdded: () => isAdded,
-      wasEdited: () => false,
-      expected: new Set(),
-    };
-    const down = problem('tunnel-down', { datacenter: 'dc1', host: 'host-node3' }, msg`found`);
-    expect(isPendingChange({ ...live, datacenters }, edits)(down)).toBe(isAdded);
-  },
-);
+it.each<[string, Partial<LiveNode>, boolean, boolean]>([
+  ['has no container', { status: 'missing', container: 'missing', voter: false }, false, true],
+  ['was just drawn', { status: 'missing' }, true, true],
+  ['runs', {}, false, false],
+])('takes its absence for pending if a third host %s', (_state, third, wasAdded, isPending) => {
+  const live = liveStateOf(healthy());
+  const datacenters = live.datacenters.map((one) => ({
+    ...one,
+    nodes: one.nodes.slice(0, 3).map((node) => (node.name === 'node3' ? { ...node, ...third } : node)),
+  }));
+  const edits: Edits = {
+    offers: () => healthy().offers,
+    hostOf: new Map([['node3', 'host-node3']]),
+    wasRemoved: () => false,
+    wasAdded: () => wasAdded,
+    wasEdited: () => false,
+    expected: new Set(),
+  };
+  const found = [
+    problem('tunnel-down', { datacenter: 'dc1', host: 'host-node3' }, msg`found`),
+    problem('quorum-at-risk', { datacenter: 'dc1' }, msg`found`),
+  ];
+  expect(found.map(isPendingChange({ ...live, datacenters }, edits))).toEqual([isPending, isPending]);
+});

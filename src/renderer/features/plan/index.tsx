@@ -21,6 +21,7 @@ import { EmptyState } from '../../ui/parts.js';
 import { RehearsalReport } from '../../ui/Twin.js';
 import { NeedsAdoption } from '../../ui/Unavailable.js';
 import { isDetail } from './attention.js';
+import { useSayByHost } from './by-host.js';
 import { Checks } from './Checks.js';
 import { FoldedSteps } from './FoldedSteps.js';
 import { HostLines } from './HostLines.js';
@@ -195,7 +196,7 @@ function Risks({ view }: { readonly view: PlanView }) {
 }
 
 function Lines({ lines, testId }: { readonly lines: readonly OutlineLine[]; readonly testId: string }) {
-  const say = useSay();
+  const say = useSayByHost();
   if (lines.length === 0) return null;
   return (
     <ul className={styles.outline} data-testid={testId}>
