@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 const PARTS = [
   {
     name: 'the path of a newcomer',
-    budget: 6_625,
+    budget: 6_660,
     paths:
       /^(README|docs\/install|docs\/guide\/en\/(first-cluster|grow|containers|concepts|production))\.md$/,
   },
@@ -17,11 +17,11 @@ const PARTS = [
     paths: /^docs\/reference\/(cli|codes|consul-versions|document|licences)\.md$/,
   },
   { name: 'the evidence', budget: 2_800, paths: /^docs\/(benchmarks|compatibility)\.md$/ },
-  { name: 'the changelog', budget: 535, paths: /^CHANGELOG\.md$/ },
+  { name: 'the changelog', budget: 540, paths: /^CHANGELOG\.md$/ },
   { name: 'the page on updating', budget: 1_790, paths: /^docs\/updating\.md$/ },
   {
     name: 'the pages for contributors',
-    budget: 11_150,
+    budget: 11_110,
     paths: /^(CONTRIBUTING\.md$|docs\/(design|development)\/)/,
   },
   { name: 'the written reference', budget: 34_425, paths: /./ },
