@@ -212,8 +212,9 @@ describe('three secured servers', { timeout: 600_000 }, () => {
   });
 
   it('reads without a leader, on the server that is left', async () => {
-    await Promise.all([stop('docker01'), stop('docker02')]);
+    // The other two have just restarted, and Consul 1.8 resolves tokens without a leader only some seconds after its start.
+    await Promise.all([stop('docker01'), stop('docker03')]);
     expect(await read('kv', 'get', '-stale', 'before')).toMatchObject({ code: 0, stdout: 'outage\n' });
-    expect((await read('operator', 'raft', 'list-peers', '-stale')).stdout).toContain('node3');
+    expect((await read('operator', 'raft', 'list-peers', '-stale')).stdout).toContain('node2');
   });
 });
