@@ -43,14 +43,14 @@ describe('another datacenter', () => {
   it('is shown through a local agent, with the route of the query', async ({ page, services }) => {
     await services.choose('Datacenter', 'east');
     // Without a selection, any server of dc1 may be queried.
-    await services.choose('Agent queried', 'node1');
+    await services.choose('Agent queried', 'docker01');
     const path = page.locator('[data-testid="path"][data-forwarded="true"]').filter({ hasText: 'node1' });
     await path.waitFor({ timeout: 60_000 });
     expect((await path.textContent()) ?? '').toMatch(/node1 in dc1.*a server of east.*node3, leader of east/);
     const shell = await services.open('shell');
     await shell.getByText('shell.service.east.consul:22').waitFor();
-    await shell.getByText('node3', { exact: true }).first().waitFor();
-    await services.choose('Agent queried', 'node3');
+    await shell.getByText('docker03', { exact: true }).first().waitFor();
+    await services.choose('Agent queried', 'docker03');
     await page.locator('[data-testid="path"][data-forwarded="true"]').waitFor({ state: 'detached' });
     await services.choose('Datacenter', 'dc1');
   });
@@ -62,9 +62,9 @@ describe('a lookup', () => {
     services,
   }) => {
     const detail = await services.open('shell');
-    await detail.getByText('node1', { exact: true }).first().waitFor();
+    await detail.getByText('docker01', { exact: true }).first().waitFor();
     await services.tab('Look up');
-    await services.choose('Agent queried', 'node1');
+    await services.choose('Agent queried', 'docker01');
     await services.lookUp('http://shell.service.consul:22/');
     const answer = page.getByTestId('lookup-answer');
     await answer.getByText('shell.service.consul', { exact: true }).waitFor();
@@ -115,7 +115,7 @@ describe('a lookup', () => {
     const onNode1 = (text: string): Promise<string> =>
       rootScript(topology, topology.hosts[0]?.name ?? '', text);
     await services.tab('Look up');
-    await services.choose('Agent queried', 'node1');
+    await services.choose('Agent queried', 'docker01');
     await services.lookUp('shell');
     const answer = page.getByTestId('lookup-answer');
     await answer.waitFor();

@@ -96,9 +96,7 @@ export class PlanPage extends Screen {
 
   /** Ticks all confirmations. */
   async confirmAll(): Promise<void> {
-    for (const box of await this.page
-      .getByRole('checkbox', { name: /I have read this|I accept the loss/ })
-      .all())
+    for (const box of await this.page.getByRole('checkbox', { name: /I have read this|I accept/ }).all())
       await box.check();
   }
 
