@@ -22,7 +22,8 @@ it('starts a stopped agent, and drops a mark when its fault ends', async ({ app,
   await onHost('docker03', 'docker stop consul03');
   const stopped = await doctor.cause('agent-stopped');
   const episode = doctor.part('episode-restart').first();
-  expect(await episode.textContent()).toMatch(/agent on docker03 was stopped/);
+  // Any of the three servers may have won the first election.
+  expect(await episode.textContent()).toMatch(/The (agent on|leader) docker03 was stopped/);
   expect(await doctor.part('doctor-operation').count()).toBe(0);
   expect(await doctor.part('doctor-reach').textContent()).toMatch(/docker01.*docker02.*docker03/);
   expect(await episode.textContent()).not.toContain('· 1×');

@@ -44,8 +44,14 @@ async function composePlugin(): Promise<string> {
   return join(folder, 'usr/libexec/docker/cli-plugins/docker-compose');
 }
 
-/** Returns the layers of the image of Node.js. The hosts have them for the registrar, so a pull is quick. */
-async function nodeLayers(): Promise<string[]> {
+interface BaseImage {
+  readonly layers: readonly string[];
+  /** Tells the loader where the libraries are. */
+  readonly environment: readonly string[];
+}
+
+/** Returns the image of Node.js. The hosts have its layers for the registrar, so a pull is quick. */
+async function nodeImage(): Promise<BaseImage> {
   const folder = temporaryFolder('raftyard-layers-');
   await mustRun(
     'tar',
@@ -54,8 +60,9 @@ async function nodeLayers(): Promise<string[]> {
     '-C',
     folder,
   );
-  const images: { Layers: string[] }[] = JSON.parse(readFileSync(join(folder, 'manifest.json'), 'utf8'));
-  return images.flatMap(({ Layers }) => Layers.map((layer) => join(folder, layer)));
+  const read = (name: string) => JSON.parse(readFileSync(join(folder, name), 'utf8'));
+  const [{ Layers, Config }]: [{ Layers: string[]; Config: string }] = read('manifest.json');
+  return { layers: Layers.map((layer) => join(folder, layer)), environment: read(Config).config.Env };
 }
 
 export class Pipeline {
@@ -63,7 +70,7 @@ export class Pipeline {
   readonly #sshConfig = join(this.#folder, 'ssh_config');
   readonly #knownHosts = join(this.#folder, 'known_hosts');
 
-  private constructor(private readonly layers: readonly string[]) {
+  private constructor(private readonly base: BaseImage) {
     const keys = range.hosts.map(({ sshPort, hostKey }) => `[127.0.0.1]:${sshPort} ${hostKey}\n`);
     writeFileSync(this.#knownHosts, keys.join(''));
     // OpenSSH reads its default configuration from the home in /etc/passwd, so only an option can name another.
@@ -74,10 +81,10 @@ export class Pipeline {
 
   /** Gives the hosts Compose and the user `deploy`, who may use Docker but not sudo. */
   static async start(): Promise<Pipeline> {
-    const [plugin, layers] = await Promise.all([composePlugin(), nodeLayers()]);
+    const [plugin, base] = await Promise.all([composePlugin(), nodeImage()]);
     const equip = `${ADD_LOGIN}\ninstall -D /dev/stdin ${PLUGIN}`;
     await Promise.all(WEB_HOSTS.map((host) => shell(host, equip, createReadStream(plugin))));
-    return new Pipeline(layers);
+    return new Pipeline(base);
   }
 
   static async remove(): Promise<void> {
@@ -108,7 +115,8 @@ export class Pipeline {
     { pulling = WEB_HOSTS, timeoutSeconds }: ShipOptions = {},
   ): Promise<CommandResult> {
     const entrypoint = [realpathSync(process.execPath), '-e', program];
-    const { server, at } = await tinyRegistry(this.layers, ARCHITECTURE, entrypoint);
+    const { layers, environment } = this.base;
+    const { server, at } = await tinyRegistry(layers, ARCHITECTURE, entrypoint, environment);
     const timeout = timeoutSeconds === undefined ? '' : `--timeout ${timeoutSeconds} `;
     const script = guideScript('containers').replace('/redeploy ', `/redeploy ${timeout}`);
     try {

@@ -17,13 +17,14 @@ export async function tinyRegistry(
   layers: readonly string[],
   architecture: string,
   entrypoint: readonly string[] = ['docker-entrypoint.sh'],
+  environment: readonly string[] = ['PATH=/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin'],
 ): Promise<{ server: Server; at: string }> {
   const tars = layers.map((file) => readFileSync(file));
   const config = Buffer.from(
     JSON.stringify({
       architecture,
       os: 'linux',
-      config: { Entrypoint: entrypoint, Env: ['PATH=/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin'] },
+      config: { Entrypoint: entrypoint, Env: environment },
       rootfs: { type: 'layers', diff_ids: tars.map(sha) },
     }),
   );
