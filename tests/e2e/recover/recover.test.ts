@@ -21,11 +21,11 @@ it('a lost quorum is recovered from the problems panel', async ({ page, main, pl
     await page.getByTestId('tab-problems').click();
     await problem.getByText('docker02 and docker03 are unreachable').waitFor({ timeout: 90_000 });
     await problem.getByTestId('hint-recover').click();
-    for (const name of ['node2', 'node3']) {
-      const gone = page.getByTestId(`gone-${name}`);
+    for (const [node, host] of Object.entries({ node2: 'docker02', node3: 'docker03' })) {
+      const gone = page.getByTestId(`gone-${node}`);
       await gone.waitFor({ timeout: 60_000 });
       expect(await gone.isDisabled()).toBe(true);
-      await page.getByLabel(`Type “${name}”`).fill(name);
+      await page.getByLabel(`Type “${host}”`).fill(host);
       await gone.click();
       await gone.waitFor({ state: 'detached', timeout: 60_000 });
     }

@@ -6,7 +6,8 @@ import { type Remedy, suggestedBy } from '../../../shared/live/index.js';
 import type { IssueCode } from '../../../shared/plan/issue-codes.js';
 import { statementsOf } from '../../../shared/plan/request/notes.js';
 import type { PlanIssue } from '../../../shared/plan/types.js';
-import { english, type Message, msg, nameList, plural } from '../../../shared/text/index.js';
+import { asNode, english, type Message, msg, nameList, plural } from '../../../shared/text/index.js';
+import { useSay } from '../../i18n/index.js';
 import { call } from '../../lib/ipc.js';
 import { useTask } from '../../lib/tasks.js';
 import { documentName, useDocument } from '../../stores/document.js';
@@ -257,14 +258,14 @@ function IssueChoice({ issue, others }: IssueProps) {
       />
     );
   if (issue.code === 'maybe-there' && issue.node !== undefined) {
-    const name = issue.node;
+    const { node } = issue;
     return (
       <TypedName
-        name={name}
+        name={say(asNode(node))}
         label={say(msg`It is permanently lost`)}
-        id={`gone-${name}`}
+        id={`gone-${node}`}
         disabled={busy}
-        go={(typed) => plan({ recover: [...(options.recover ?? []), typed] })}
+        go={() => plan({ recover: [...(options.recover ?? []), node] })}
       />
     );
   }
@@ -305,7 +306,7 @@ interface TypedNameProps {
 
 /** Requires a typed name before planning a change that is too risky for a checkbox. */
 function TypedName({ name, label, id, disabled, go }: TypedNameProps) {
-  const say = useSayByHost();
+  const say = useSay();
   const [typed, setTyped] = useState('');
   return (
     <Form ready={typed === name} className={styles.typed} onSubmit={() => void go(typed)}>
