@@ -125,7 +125,7 @@ describe('a host that runs a database', { timeout: LONG_MS }, () => {
       await on(FRONT, `curl -sf ${origin}/set/200`);
       await expectPings();
       await on(OLD, 'docker stop db');
-      await expectSilence('shop-db.service.consul');
+      await expectSilence('ENOTFOUND _shop-db._tcp.service.consul');
       await on(OLD, 'docker start db');
       await expectPings();
       await compose('down');
