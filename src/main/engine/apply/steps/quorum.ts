@@ -15,6 +15,7 @@ import { type Action, pollInStep, type StepContext } from '../context.js';
 import type { StepResult } from '../scheduler.js';
 import { rejoinStuckMembers } from './stuck-members.js';
 
+/** Applies to the election, and again from then on: a leader may correct a server's address in Raft only a minute later. */
 const DEADLINE_MS = 90_000;
 /** Shorter deadline if a server does not answer: the reachable ones have joined by then. */
 const DEADLINE_UNREACHABLE_MS = 25_000;
@@ -86,6 +87,7 @@ export async function waitForQuorum(action: Action<'quorum'>, context: StepConte
   /** Time since which all servers answer, and time of the last request for their members. */
   let answering: number | undefined;
   let asked = 0;
+  let electedAt: number | undefined;
   /** Returns whether waiting is useless, because the servers cannot reach each other. */
   const keptApart = async (views: readonly ServerAnswer[]): Promise<boolean> => {
     const now = performance.now();
@@ -128,6 +130,7 @@ export async function waitForQuorum(action: Action<'quorum'>, context: StepConte
     let reason = [whyNoLeader(views) ?? ''];
     if (leader !== '') {
       const at = performance.now();
+      electedAt ??= at;
       const name = servers.find((node) => node.address === addressOf(leader))?.name ?? leader;
       if (!context.apply.quorum.has(action.datacenter))
         context.apply.quorum.set(action.datacenter, { at, leader: name });
@@ -148,14 +151,16 @@ export async function waitForQuorum(action: Action<'quorum'>, context: StepConte
     );
     const passed = performance.now() - began;
     const others = views.filter(({ node }) => !away.has(node.host));
+    const isOverdue = performance.now() - (electedAt ?? began) > DEADLINE_MS;
     const hopeless =
+      isOverdue ||
       (gone && (agreedLeader(others) !== '' || passed > DEADLINE_AWAY_MS)) ||
       (leader === '' && (await keptApart(views))) ||
       (passed > DEADLINE_UNREACHABLE_MS && views.some(({ problem }) => problem !== undefined));
     if (hopeless) throw await noQuorum({ reason, views });
     return { reason, views };
   };
-  const missing = await pollInStep(context, { everyMs: PAUSE_MS, withinMs: DEADLINE_MS }, poll);
+  const missing = await pollInStep(context, { everyMs: PAUSE_MS, withinMs: 2 * DEADLINE_MS }, poll);
   if (missing === null) return 'done';
   throw await noQuorum(missing);
 }
