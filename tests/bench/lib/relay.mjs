@@ -7,7 +7,7 @@ function delayLine() {
   const due = [];
   const next = () => {
     while (due.length > 0 && due[0].at <= performance.now()) due.shift().action();
-    if (due.length > 0) setTimeout(next, due[0].at - performance.now());
+    if (due.length > 0) setTimeout(next, Math.max(0, due[0].at - performance.now()));
   };
   return (ms, action) => {
     if (due.push({ at: performance.now() + ms, action }) === 1) next();

@@ -65,7 +65,8 @@ describe('the registrar', () => {
       (await instances(name)).flatMap(({ Checks }) => Checks.map(({ CheckID, Status }) => [CheckID, Status])),
     );
   const status = async () => parseRegistrarStatus(await client(`cat ${FOLDER}/status.json`));
-  const eventually = <T>(value: () => Promise<T>) => expect.poll(value, { timeout: 90_000, interval: 300 });
+  const eventually = <T>(value: () => Promise<T>) =>
+    expect.poll(() => value(), { timeout: 90_000, interval: 300 });
   /** BusyBox's httpd; as process 1 it ignores SIGTERM and SIGHUP. */
   const run = (name: string, options: string) =>
     client(`docker run -d --name ${name} ${options} --entrypoint httpd ${CONSUL} -f -p 80 -h /etc`);

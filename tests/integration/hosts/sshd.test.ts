@@ -92,7 +92,7 @@ async function slowWire(port: number, delayMs: number, stallMs: number): Promise
       free = Math.max(free, performance.now() + delayMs) + stall;
       // Timers may fire out of order by a millisecond; what is sent is in order always.
       waiting.push(chunk);
-      setTimeout(() => to.write(waiting.shift() ?? ''), free - performance.now());
+      setTimeout(() => to.write(waiting.shift() ?? ''), Math.max(0, free - performance.now()));
     });
     from.on('close', () => setTimeout(() => to.end(), delayMs));
     from.on('error', () => undefined);
