@@ -3,7 +3,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { resolverName, resolverPaths } from '../../../src/shared/capabilities/dns/desired/resolver.js';
 import { registrarName } from '../../../src/shared/capabilities/registrar/desired/paths.js';
-import { allNodes } from '../../../src/shared/topology/index.js';
 import { Operator } from '../export/by-readme.js';
 import { inZone, lastAnswerOn } from '../support/last-answers.js';
 import { namesFound, STOP_OUTSIDE, startOutside } from '../support/names.js';
@@ -58,16 +57,11 @@ it('names a failing instance, but not by its tag or in the form _name._tcp, nor 
   expect(await answer('single')).toEqual([publicAddress(FIRST)]);
   expect(await Promise.all(['main.single', '_single._tcp'].map(found))).toEqual([[], []]);
 
-  const maintenance = async (change: string) => {
-    const node = allNodes(operator.topology).find(({ host }) => host.name === FIRST)?.node.name ?? '';
-    const options = ['--node', node, '--write', '--vault-passphrase-file', operator.passphrase];
-    expect(await operator.run('consul', operator.file, ...options, '--', 'maint', change)).toMatchObject({
-      code: 0,
-    });
-  };
-  await maintenance('-enable');
+  const maintenance = (change: string) =>
+    operator.must('maintenance', operator.file, '--node', FIRST, change, '--yes');
+  await maintenance('--on');
   await expect.poll(() => zones('single'), SOON).toEqual(everywhere());
-  await maintenance('-disable');
+  await maintenance('--off');
   await expect.poll(() => zones('single'), SOON).toEqual(everywhere(FIRST));
 });
 

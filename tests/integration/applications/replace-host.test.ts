@@ -188,7 +188,7 @@ describe('a host that runs a database', { timeout: LONG_MS }, () => {
     expect(text).not.toContain('as before');
   });
 
-  it('keeps its name down for a watcher after a clean shutdown', async () => {
+  it('keeps its name down for a watcher after a shutdown, also once it has left the catalog', async () => {
     const datacenters = all.datacenters.map((one) => ({
       ...one,
       nodes: one.nodes
@@ -211,6 +211,11 @@ describe('a host that runs a database', { timeout: LONG_MS }, () => {
     await on(OLD, 'systemd-run --on-active=1 systemctl poweroff');
     await host.wait();
     try {
+      await expect.poll(() => printed, SOON).toContain('service shop-db is down: it has no healthy instance');
+      // A stopped client stays in the catalog for 72 hours.
+      const login = [computer.file, '--vault-passphrase-file', computer.passphrase];
+      const left = await computer.run('consul', ...login, '--write', '--', 'force-leave', 'node2');
+      expect(left).toMatchObject({ code: 0 });
       await expect
         .poll(() => printed, { ...SOON, timeout: 240_000 })
         .toContain('service shop-db is down: its last instance');

@@ -2,8 +2,9 @@
 
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { lookUpFrom } from '../../../src/main/features/lookup/path/trace.js';
+import { status } from '../../../src/main/features/status/read.js';
 import { preparePracticeHosts } from '../../../src/main/range/index.js';
-import { english } from '../../../src/shared/text/index.js';
+import { english, renderMessages } from '../../../src/shared/text/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { withFirewalld } from '../../support/shortcuts.js';
 import { routed } from '../support/container-api.js';
@@ -22,6 +23,7 @@ import {
   reboot,
   rootScript,
   STEADY_LEADER,
+  sharedContext,
   statusOf,
   until,
 } from '../support/range.js';
@@ -305,7 +307,7 @@ describe('a resolver behind iptables, nftables and ufw', { timeout: 600_000 }, (
 
   it('names a bridge that got its own name later, and removes all of its rules on destroy', async () => {
     await at(2, onBridge('late'));
-    expect.soft((await statusOf(document)).problems).toContainEqual(
+    expect.soft(renderMessages(await status(document, sharedContext(document))).problems).toContainEqual(
       expect.objectContaining({
         code: 'container-dns-broken',
         host: host(2),

@@ -50,8 +50,10 @@ describe('one server', () => {
     expect((await statusOf(one)).healthy).toBe(true);
 
     const plan = await planFor(three);
-    // The existing server is not touched: its bootstrap options no longer matter.
-    expect(plan.steps.filter((step) => step.action.kind === 'container-replace')).toEqual([]);
+    // The existing server loses the flags of a single server, but only once all three vote.
+    expect(plan.steps.filter((step) => step.action.kind === 'container-replace')).toMatchObject([
+      { host: 'docker01', needs: expect.arrayContaining(['docker01/quorum/2']) },
+    ]);
     expect((await applyTo(three)).summary.failed).toEqual([]);
     const found = await statusOf(three);
     expect(found.problems).toEqual([]);

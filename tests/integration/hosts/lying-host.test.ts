@@ -85,7 +85,7 @@ describe('a host that sends hostile responses', () => {
         expect(ran.seconds, command).toBeLessThan(60);
         expect(ran.code, ran.output).toBeLessThan(2);
         expect(ran.output.length).toBeLessThan(100_000);
-        expect(ran.output).toMatch(command === 'plan' ? LIAR : /problem: docker01|no agent responds/);
+        expect(ran.output).toMatch(command === 'plan' ? LIAR : /^problem: (the agent|Docker) on docker01 /m);
         isClean(ran.output);
       }
       const applied = await raftyard('apply', document, '--yes');
