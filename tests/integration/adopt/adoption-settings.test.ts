@@ -104,7 +104,7 @@ it(
     await story.judgeManaged();
     expect(await story.run(0, 'status')).not.toContain('non-loopback');
     await story.addServer(other);
-    expect(await story.run(0, 'plan')).toMatch(/host02 will not serve http\b.* beyond loopback/);
+    expect(await story.run(0, 'plan')).toMatch(/node2 will not serve http\b.* beyond loopback/);
   },
 );
 
