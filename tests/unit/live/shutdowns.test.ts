@@ -54,6 +54,8 @@ describe.each(['the window', 'the background'])('a watcher in %s', (watcher) => 
   };
   const DELETED = [withContainer(UP, 'running'), withContainer(UP, 'gone'), withContainer(REMOVED, 'gone')];
   const REBOOTING = withContainer(DOWN, 'unread');
+  const FAILED = [withContainer(UP, 'running'), withContainer(cluster(['node4'], 'critical'), 'running')];
+  const DROPPED = withContainer(CLIENT_OFF, 'unread');
 
   /** A number is a pause in seconds. */
   function namesDownAfter(steps: readonly (Evidence | number | 'dismiss')[]): unknown[] {
@@ -79,6 +81,8 @@ describe.each(['the window', 'the background'])('a watcher in %s', (watcher) => 
     ['the host stays down', [UP, REMOVED, DOWN, DOWN, 3600, DOWN]],
     ['its container has vanished, and its host cannot be read', [...DELETED, REBOOTING, 60, REBOOTING]],
     ['its container runs again, unregistered', [...DELETED, REBOOTING, withContainer(REMOVED, 'running')]],
+    ['Consul drops the failed node of its container', [...FAILED, 3600, DROPPED]],
+    ['that node stays away', [...FAILED, DROPPED, DROPPED, 3600, DROPPED]],
     ['the host returns without it', [UP, REMOVED, DOWN, 60, REMOVED]],
   ])('keeps a name down if %s', (_case, steps) => expect(namesDownAfter(steps)).toEqual(['db']));
 
@@ -92,6 +96,7 @@ describe.each(['the window', 'the background'])('a watcher in %s', (watcher) => 
     ['it is removed after it has returned', [UP, DOWN, UP, REMOVED]],
     ['its host returns without its container', [...DELETED, REBOOTING, withContainer(REMOVED, 'gone')]],
     ['only the agent stops after its container was removed', [...DELETED, 120, withContainer(DOWN, 'gone')]],
+    ['a dropped node returns without its container', [...FAILED, DROPPED, withContainer(REMOVED, 'gone')]],
     ['it is muted', [UP, REMOVED, MUTED]],
     ['it is dismissed', [UP, REMOVED, DOWN, 'dismiss', DOWN, DOWN]],
   ])('does not if %s', (_case, steps) => expect(namesDownAfter(steps)).toEqual([]));

@@ -328,7 +328,8 @@ export class NameMemory {
       const read = containersIn(evidence, seen).filter((one) => one.failedContainers?.state === 'complete');
       const isUnread = ({ node }: Candidate) =>
         seen.planned?.some(({ name }) => name === node) && !read.some((one) => one.node === node);
-      return outage.atFault.some(isUnread) ? old : undefined;
+      const isLostWithHost = outage.atFault.some(({ node }) => isNodeDown(evidence, seen, node));
+      return outage.atFault.some(isUnread) && !isLostWithHost ? old : undefined;
     }
     if (old.wasInContainers && outage.atFault.every((one) => isRemoved(one, evidence, seen)))
       return undefined;
