@@ -1,6 +1,10 @@
 /** Reduces what the catalog, Docker and the local agent say about an instance to what decides its last answer. Pure. */
 import { STARTING_NOTES } from '../../shared/capabilities/registrar/labels/last-answers.js';
-import { containerOfService, healthCheckId } from '../../shared/capabilities/registrar/labels/ownership.js';
+import {
+  containerOfService,
+  healthCheckId,
+  unconfirmedCheckId,
+} from '../../shared/capabilities/registrar/labels/ownership.js';
 import { isClaimId } from '../../shared/values/claims.js';
 import type { AgentCheck, AgentState, HealthEntry } from '../agent.js';
 import type { Hold } from '../redeploy/hold.js';
@@ -45,7 +49,8 @@ const isStarting = (check: AgentCheck): boolean => isMirror(check) && check.Note
 /** Such a failure does not show that the container is of no use. Maintenance, a HEALTHCHECK's verdict and a TTL check are somebody's decision. */
 function isOverruled(check: AgentCheck): boolean {
   const isProbe = check.ServiceID !== '' && PROBES.includes(check.Type);
-  return check.CheckID === AGENT_CHECK || isProbe || isStarting(check);
+  const awaitsProbe = check.CheckID === unconfirmedCheckId(check.ServiceID);
+  return check.CheckID === AGENT_CHECK || isProbe || awaitsProbe || isStarting(check);
 }
 
 const vetoes = (check: AgentCheck): boolean => isCritical(check) && !isOverruled(check);
