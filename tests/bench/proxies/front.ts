@@ -82,7 +82,8 @@ export class Front {
     // For some Go programs, ldd fails or omits the loader, so the shell's libraries are added.
     const { stdout } = spawnSync('ldd', [program, '/bin/sh'], { encoding: 'utf8' });
     const libraries = new Set(stdout.match(/\/\S+(?= \(0x)/g));
-    const files = [program, ...libraries].map((file) => `.${resolve(file)}`);
+    // The loader finds a library outside its standard folders only through its cache.
+    const files = [program, ...libraries, '/etc/ld.so.cache'].map((file) => `.${resolve(file)}`);
     const archive = spawn('tar', ['-C', '/', '-chf', '-', ...files], {
       stdio: ['ignore', 'pipe', 'inherit'],
     });
