@@ -250,6 +250,8 @@ describe('three servers whose data is deleted', () => {
   }, 600_000);
 
   it('get their data from that copy after a new deployment', async () => {
+    // The container web has outlived the cluster, so the plan needs to know whether its port is public.
+    computer.write(stringify({ ...parse(computer.document), publicPorts: [8080] }));
     await computer.must('apply', computer.file, '--yes');
     await follow(restoreCopy);
     await expectData(FIRST_COLOR);
