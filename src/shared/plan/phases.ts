@@ -186,7 +186,7 @@ const moveNodes = findingPhase((builder, draft) => {
   };
 });
 
-/** Adds the steps of capabilities that precede the agents' own. */
+/** Adds the steps of capabilities that precede the agents' own. A move starts agents too, so it comes later. */
 const prepareCapabilities = findingPhase((builder, draft) => ({
   saved: [...draft.saved, ...hooks(PLAN_PARTS, 'beforeAgents').flatMap((add) => add(builder, draft))],
 }));
@@ -359,8 +359,8 @@ export const APPLY = {
   snapshotBeforeUpgrade,
   admitAddresses,
   testAddresses: findingPhase(addAddressChecks),
-  moveNodes,
   prepareCapabilities,
+  moveNodes,
   startAgents,
   removeFormerNodes,
   changeAgentKeys: unlessExposed(changeAgentKeys),

@@ -8,6 +8,8 @@ import type { Plan, Step } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
 import type { Node, Topology } from '../../../src/shared/topology/types.js';
 import { runs } from '../generated.js';
+import { DNS, LOOK } from './dns-fixture.js';
+import { onEach } from './moving.js';
 import {
   deployed,
   issuesToResolve,
@@ -100,6 +102,18 @@ describe('a migration of all servers', () => {
       expect(runsAfter(plan, leaves[n + 1], votes[n])).toBe(true);
     }
     expect(leaves[0]?.action).toMatchObject({ peers: [{ name: 'node1' }, { name: 'node3' }] });
+  });
+
+  it('restarts Docker for DNS on each new host before its server leaves the old one', () => {
+    const before = deployed(cluster(...three('node', 1)));
+    const facts = onEach(before, (found) => ({ ...found, dns: LOOK }));
+    const plan = planApply({ ...cluster(...three('node', 4)), dns: { ...DNS, resolver: true } }, facts);
+    const [leaves, starts] = [stepsOfKind(plan, 'leave'), stepsOfKind(plan, 'container-run')];
+    expect(starts).toHaveLength(3);
+    for (const [n, { host }] of starts.entries()) {
+      const restart = stepsOfKind(plan, 'engine-dns').find((step) => step.host === host);
+      expect(runsAfter(plan, leaves[n], restart), host).toBe(true);
+    }
   });
 
   it('moves a sole server that keeps its name through a temporary name', () => {
