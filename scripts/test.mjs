@@ -34,8 +34,8 @@
  *   RAFTYARD_ELECTRON         the Electron executable
  *   VITEST_MAX_WORKERS        how many files of unit tests run at a time; `--maxWorkers` does not override vitest.config.ts
  *
- * The test of the guide's Caddy setup needs micromamba. Without that tool, the upgrade from Consul 1.7.3 and the installations on other
- * versions of Node are skipped. Adoption with the WAL needs `--consul` 1.15 to 1.19, and its upgrade a second, older file.
+ * The test of the guide's Caddy setup needs micromamba. Without that tool, the upgrade from Consul 1.7.3 is skipped.
+ * Adoption with the WAL needs `--consul` 1.15 to 1.19, and its upgrade a second, older file.
  *
  * Without a registry, the tests use a CoreDNS that has no failover (docs/design/practice-hosts.md). With a current `coredns` in `PATH`, they
  * also cover a failing upstream server, and excuse no failed lookup while a server restarts. The resolver's tests and benchmark compile the

@@ -179,7 +179,13 @@ describe('a thousand nodes', () => {
   it('turn red on a crash, and open their card without moving', async ({ app, page, canvas }) => {
     const seen = liveStateOf(healthy());
     const place = { datacenter: 'dc1', node: 'client-502', host: 'host-502' };
-    const container = { id: 'a'.repeat(64), name: 'shop-mailer', exitCode: 1, services: ['mailer'] };
+    const container = {
+      id: 'a'.repeat(64),
+      name: 'shop-mailer',
+      state: 'down',
+      exitCode: 1,
+      services: ['mailer'],
+    };
     const instances = [{ node: place.node, id: 'web', address: '', port: 80, tags: [], checks: [] }];
     await sendState(app, {
       ...seen,

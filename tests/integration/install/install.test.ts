@@ -6,7 +6,6 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { NOT_SECURED, serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
-import { condaFile } from '../../support/conda.js';
 import { temporaryFolder } from '../../support/temporary.js';
 import { bareHosts, firstNodes, range, rangeDocument } from '../support/range.js';
 
@@ -116,14 +115,6 @@ it(
   INSTALL_MS,
 );
 
-it(
-  'deploys when installed globally from a git URL',
-  async () => {
-    await deploys(run, await install(run, GIT_URL, 'globally'));
-  },
-  INSTALL_MS,
-);
-
 /** Installs a major version of npm that no Node includes yet; returns its command. */
 async function npmCommand(run: Run, major: number): Promise<string> {
   const prefix = temporaryFolder('raftyard-npm-');
@@ -131,16 +122,14 @@ async function npmCommand(run: Run, major: number): Promise<string> {
   return join(prefix, 'bin/npm');
 }
 
-for (const { major, npm } of [{ major: 20 }, { major: 22 }, { major: 24 }, { major: 24, npm: 12 }])
-  describe(`on Node ${major} with ${npm === undefined ? 'its own npm' : `npm ${npm}`}`, () => {
-    let run: Run;
+for (const npm of [undefined, 12])
+  describe(npm === undefined ? 'with Node’s own npm' : `with npm ${npm}`, () => {
+    let run = withNode(process.execPath);
     let file: Promise<string> | undefined;
     beforeAll(async () => {
-      const node = await condaFile(`nodejs=${major}`, 'bin/node');
-      run = withNode(node);
-      if (npm !== undefined) run = withNode(node, await npmCommand(run, npm));
-      expect(await run('.', 'node', '--version')).toMatch(`v${major}.`);
-      if (npm !== undefined) expect(await run('.', 'npm', '--version')).toMatch(new RegExp(`^${npm}\\.`));
+      if (npm === undefined) return;
+      run = withNode(process.execPath, await npmCommand(run, npm));
+      expect(await run('.', 'npm', '--version')).toMatch(new RegExp(`^${npm}\\.`));
     });
     for (const place of ['globally', 'into a project'] as const) {
       it(

@@ -108,7 +108,8 @@ describe('practice hosts from a registry', () => {
     timeout: BUILD_MS,
     retry: 0,
   }, async () => {
-    await asUser('range', 'up', '--hosts', '1', '--yes');
+    // A sole server would get a key that its tag's version has, but the tests' Consul lacks.
+    await asUser('range', 'up', '--hosts', '3', '--yes');
     const { stdout } = await asUser('range', 'status', '--json');
     expect(JSON.parse(stdout)).toMatchObject({ up: true, images: [DEFAULT_IMAGE], engine: { ours: false } });
     expect(readdirSync(join(folder, '.cache/raftyard'))).toEqual([expect.stringMatching(/^pulled-consul-/)]);
