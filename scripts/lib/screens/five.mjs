@@ -135,10 +135,7 @@ async function keep(ui, shoot, topology) {
   await shoot('snapshots');
   await ui.menu('view-overview');
   await ui.part('overview-services').getByText('web', { exact: true }).waitFor();
-  await ui
-    .part('overview-node5')
-    .getByText(/CPU|核/)
-    .waitFor();
+  await ui.untilCalm('node5');
   await shoot('overview');
   await ui.menu('find');
   await ui.part('palette-input').fill('backup');

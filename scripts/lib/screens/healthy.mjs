@@ -30,5 +30,6 @@ export async function healthy(ui, shoot, hosts) {
   await ui.menu('view-overview');
   await (await shopInTable(ui.page)).click();
   await ui.part('log-tail').getByText('crash').waitFor();
+  await ui.untilCalm('node3');
   await shoot('table');
 }

@@ -86,6 +86,14 @@ export class AppWindow {
     if ((await toggle.getAttribute('aria-expanded')) === 'false') await toggle.click();
   }
 
+  /** Waits until the Overview shows a load below 3 for a node's host. Practice hosts report this computer's, which a deployment raises. */
+  async untilCalm(node) {
+    await this.part(`overview-${node}`)
+      .getByText(/^[0-2](\.\d+)?( on|（)/)
+      .waitFor({ timeout: 300_000 })
+      .catch(() => console.log('The load stays high, and the picture shows it.'));
+  }
+
   /** Opens or closes a section of the cluster's settings. */
   async toggleSection(name) {
     await this.showInspector();
