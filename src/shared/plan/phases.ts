@@ -37,6 +37,7 @@ import { checkObstacles } from './host/obstacles.js';
 import { checkRuntime } from './host/runtime.js';
 import { addServices } from './host/services.js';
 import { addSnapshots, refuseLegacyTokens, upgradeNote, versionIssues } from './host/versions.js';
+import type { NodeWork } from './host/work.js';
 import { moveWorkdirs } from './host/workdir-move.js';
 import { limitIssues } from './limit.js';
 import { lineageIssues } from './lineage/issues.js';
@@ -186,10 +187,16 @@ const moveNodes = findingPhase((builder, draft) => {
   };
 });
 
-/** Adds the steps of capabilities that precede the agents' own. A move starts agents too, so it comes later. */
-const prepareCapabilities = findingPhase((builder, draft) => ({
-  saved: [...draft.saved, ...hooks(PLAN_PARTS, 'beforeAgents').flatMap((add) => add(builder, draft))],
-}));
+/** Adds the steps of capabilities that precede the agents' own, on some hosts. */
+const prepareCapabilitiesOn = (isChosen: (work: NodeWork) => boolean): Phase =>
+  findingPhase((builder, draft) => {
+    const datacenters = draft.datacenters.map((one) => ({ ...one, works: one.works.filter(isChosen) }));
+    const ids = hooks(PLAN_PARTS, 'beforeAgents').flatMap((add) => add(builder, { ...draft, datacenters }));
+    return { saved: [...draft.saved, ...ids] };
+  });
+
+/** A move starts an agent on such a host, so it is prepared first. The other hosts' steps may wait for the moved servers. */
+const isNewHost = ({ facts }: NodeWork): boolean => facts.containers.length === 0;
 
 /** Makes former nodes leave, and cleans up their hosts. Needs a leader. */
 const removeFormerNodes = findingPhase((builder, draft) => {
@@ -359,8 +366,9 @@ export const APPLY = {
   snapshotBeforeUpgrade,
   admitAddresses,
   testAddresses: findingPhase(addAddressChecks),
-  prepareCapabilities,
+  prepareNewHosts: prepareCapabilitiesOn(isNewHost),
   moveNodes,
+  prepareCapabilities: prepareCapabilitiesOn((work) => !isNewHost(work)),
   startAgents,
   removeFormerNodes,
   changeAgentKeys: unlessExposed(changeAgentKeys),

@@ -8,7 +8,7 @@ import type { Plan, Step } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
 import type { Node, Topology } from '../../../src/shared/topology/types.js';
 import { runs } from '../generated.js';
-import { DNS, LOOK } from './dns-fixture.js';
+import { after as appliedWithDns, DNS, LOOK, seen } from './dns-fixture.js';
 import { onEach } from './moving.js';
 import {
   deployed,
@@ -114,6 +114,23 @@ describe('a migration of all servers', () => {
       const restart = stepsOfKind(plan, 'engine-dns').find((step) => step.host === host);
       expect(runsAfter(plan, leaves[n], restart), host).toBe(true);
     }
+  });
+
+  it('does not wait for the other servers to hand port 53 to their resolvers, which waits for the moved one', () => {
+    const before = { ...cluster(...three('node', 1)), dns: DNS };
+    const listeners = [{ port: 53, address: '172.17.0.1', process: 'consul', protocol: 'udp' }] as const;
+    const withDns = appliedWithDns(before, seen(before), planApply(before, seen(before)));
+    const facts = onEach(deployed(before), ({ agent, ...found }) => ({
+      ...found,
+      dns: LOOK,
+      ...(agent && { ...withDns[found.host], agent, listeners }),
+    }));
+    const moved = cluster(node('node1', 1), node('node2', 2), node('node3', 4));
+    const plan = planApply({ ...moved, dns: { ...DNS, resolver: true } }, facts);
+    const [leave] = stepsOfKind(plan, 'leave');
+    const restarts = stepsOfKind(plan, 'engine-dns');
+    expect(restarts.filter(({ action }) => 'handover' in action)).toHaveLength(2);
+    expect(restarts.flatMap((step) => (runsAfter(plan, leave, step) ? step.host : []))).toEqual(['docker04']);
   });
 
   it('moves a sole server that keeps its name through a temporary name', () => {
