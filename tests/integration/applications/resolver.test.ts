@@ -297,16 +297,21 @@ describe('while Consul changes', () => {
     expect(await leakedNames()).toEqual([]);
   });
 
-  it('the servers answer for a stopped agent, and without any agent only .consul fails, temporarily', async () => {
+  it('the servers answer for a stopped agent, and without any agent only names that have no last answer fail, temporarily', async () => {
     const names = [WEB, 'web', OUTSIDE_NAME];
     const started = await cluster.startTimes(RESOLVER);
     try {
       await cluster.run(CLIENT, `docker stop ${AGENT}`);
       expect(failedLookups(await cluster.lookUp(CLIENT, 'musl', names, { rounds: 20 }))).toEqual([]);
       await Promise.all(SERVERS.map((host) => cluster.run(host, `docker stop ${AGENT}`)));
-      const lookups = await Promise.all(names.map((name) => cluster.lookUp(CLIENT, 'musl', [name])));
-      expect(outcomes(lookups.flat())).toEqual(['try-again', 'try-again', 'found']);
-      expect((await cluster.ask(CLIENT, WEB)).status).toBe('SERVFAIL');
+      const unlabeled = 'consul.service.consul';
+      const lookups = await Promise.all(
+        [...names, unlabeled].map((name) => cluster.lookUp(CLIENT, 'musl', [name])),
+      );
+      // Only a CoreDNS with failover gives last answers.
+      const labeled = (await hasFailover()) ? 'found' : 'try-again';
+      expect(outcomes(lookups.flat())).toEqual([labeled, labeled, 'found', 'try-again']);
+      expect((await cluster.ask(CLIENT, unlabeled)).status).toBe('SERVFAIL');
       expect(await leakedNames()).toEqual([]);
     } finally {
       await onEach((host) => cluster.run(host, `docker start ${AGENT}`));
