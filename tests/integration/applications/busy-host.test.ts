@@ -8,7 +8,6 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { serialiseTopology, setField } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
-import { guideExample } from '../../compatibility/applications/guide.js';
 import { loadImage, shell } from '../../compatibility/applications/reader.js';
 import { buildLookupArchive } from '../../lookups/programs.mjs';
 import { STOP_OUTSIDE, startOutside } from '../../lookups/upstream.mjs';
@@ -102,7 +101,32 @@ async function startBystanders(): Promise<void> {
   started = await shell(BUSY, startTimes());
 }
 
-/** Starts a host's half of the guide's stack. Its web and worker images are loops around redis-cli. */
+const FRONT = `services:
+  web:
+    image: example/web
+    restart: unless-stopped
+    ports: ["8000:8000"]
+    dns: 172.17.0.1
+    environment:
+      REDIS_URL: redis://default:$REDIS_PASSWORD@shop-redis.service.consul:6379
+`;
+
+const BACK = `services:
+  redis:
+    image: redis:7
+    restart: unless-stopped
+    command: [redis-server, --requirepass, $REDIS_PASSWORD]
+    ports: ["6379:6379"]
+    labels:
+      SERVICE_NAME: shop-redis
+  worker:
+    image: example/worker
+    restart: unless-stopped
+    environment:
+      REDIS_URL: redis://default:$REDIS_PASSWORD@redis:6379
+`;
+
+/** Starts a host's half of a stack. Its web and worker images are loops around redis-cli. */
 async function startStack(host: string): Promise<void> {
   const [project, image, command] =
     host === BUSY ? ['front', 'web', 'lpush jobs an-order'] : ['back', 'worker', 'brpop jobs 0'];
@@ -115,7 +139,7 @@ async function startStack(host: string): Promise<void> {
   );
   const folder = join(computer.folder, project);
   mkdirSync(folder);
-  writeFileSync(join(folder, 'compose.yaml'), guideExample(`${project}/compose.yaml`));
+  writeFileSync(join(folder, 'compose.yaml'), host === BUSY ? FRONT : BACK);
   writeFileSync(join(folder, '.env'), 'REDIS_PASSWORD=for-this-test\n');
   await engines.compose(host, folder, 'up', '-d');
 }
@@ -199,7 +223,7 @@ describe('apply', () => {
     expect(await shell(BUSY, inResult)).toContain(addressOf(BUSY));
   }, 600_000);
 
-  it('serves the guide’s stack on two hosts, whose published port other machines can reach despite ufw', async () => {
+  it('serves a stack on two hosts, whose published port other machines can reach despite ufw', async () => {
     await onBoth(startStack);
     await until('a job that the worker has done', 120_000, async () =>
       (await shell(IDLE, `docker logs ${WORKER}`)).includes('an-order'),
