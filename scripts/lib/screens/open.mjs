@@ -31,6 +31,7 @@ export async function open(ui, shoot, hosts) {
   await tab(1).locator('[data-tone="good"]').waitFor({ state: 'attached' });
   await hosts[1].run('docker stop consul-node1');
   await tab(1).locator('[data-tone="bad"]').waitFor();
+  await ui.untilCalm('node1');
   await shoot('clusters');
   await ui.menu('view-settings');
   await ui.page.getByRole('dialog').waitFor();
