@@ -81,6 +81,8 @@ export class Computer {
       ['plan', 'apply'].includes(command) && this.workplace.goesBack?.(file) ? ['--overwrite'] : [];
     // The test removes nodes whatever runs on them, and losses.ts requires that the plan has announced the outage.
     if (command === 'apply') consent.push('--lose-service', SERVICE, '--lose-service', RESOLVED);
+    const hasClosePort = this.checkout === undefined;
+    if (command === 'apply' && hasClosePort) consent.push('--close-port', '*');
     const argv = [...program, ...words, ...consent, ...vault];
     const env = { ...process.env, RAFTYARD_HOME: this.home };
     const started = Date.now();

@@ -155,16 +155,15 @@ export class Operator {
     for (const { machine } of this.nodes) this.#listed.add(machine);
     const keys = { ...GRANTS.keys, ...(this.#grants.length === 0 ? {} : { read: this.#grants }) };
     const document = {
-      raftyard: 1,
-      defaults: 2,
+      raftyard: 2,
       id: this.#id,
       name: CLUSTER,
       image: this.image,
-      secure: { gossip: true, tls: true, acl: true },
+      api: 'containers',
       disableUpdateCheck: true,
       agentOptions: [`-node-meta=settings:${this.#settings}`],
-      dailySnapshots: 7,
-      snapshotToken: true,
+      // The application's containers outlive a destroy, so the next deployment needs this choice, and --close-port.
+      publicPorts: [],
       // Nothing answers at this upstream address, but no query leaves the practice hosts.
       dns: {
         containers: true,
