@@ -22,7 +22,8 @@ describe('the lifecycle of a cluster in the app', () => {
   beforeEach(afterEarlierSteps);
 
   it('checks the hosts without changing them', async ({ page, plan }) => {
-    await plan.make();
+    // On a new computer, this plan also builds the images of the registrar and the resolver.
+    await plan.make(240_000);
     const checks = page.getByTestId('checks');
     await checks.waitFor({ timeout: 60_000 });
     expect(await checks.getByRole('row', { includeHidden: true }).count()).toBe(4);

@@ -57,9 +57,9 @@ export class PlanPage extends Screen {
   }
 
   /** Plans, and waits for the new plan to replace the previous one on the screen. */
-  async make(): Promise<void> {
+  async make(withinMs = 60_000): Promise<void> {
     await this.begin();
-    await this.page.getByTestId('looking').waitFor({ state: 'detached', timeout: 60_000 });
+    await this.page.getByTestId('looking').waitFor({ state: 'detached', timeout: withinMs });
     await this.counts.waitFor({ timeout: 60_000 });
   }
 
