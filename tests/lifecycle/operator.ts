@@ -164,6 +164,8 @@ export class Operator {
       agentOptions: [`-node-meta=settings:${this.#settings}`],
       // The application's containers outlive a destroy, so the next deployment needs this choice, and --close-port.
       publicPorts: [],
+      // Consul's private ports would keep replaced servers out, as a firewall does.
+      ...(shortcuts.stopFirewalld && { privatePorts: [] }),
       // Nothing answers at this upstream address, but no query leaves the practice hosts.
       dns: {
         containers: true,
