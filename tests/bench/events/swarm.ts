@@ -6,7 +6,7 @@ import { CALLERS, LOGS } from './traffic.js';
 const PORTS = ['2377/tcp', '7946/tcp', '7946/udp', '4789/udp'].map((port) => `--add-port=${port}`).join(' ');
 
 /** The registrar's default for an HTTP check. */
-const CHECK = `--health-cmd 'wget -qO /dev/null 127.0.0.1/passwd' --health-interval 5s --health-timeout 5s --health-retries 1`;
+const CHECK = `--health-cmd 'wget -qO /dev/null 127.0.0.1/passwd' --health-interval 5s --health-timeout 5s --health-retries 3`;
 
 /** DNS round robin is what Consul offers too. Swarm's virtual addresses need IPVS, which not every kernel has. */
 const CREATE =
