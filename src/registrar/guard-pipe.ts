@@ -19,18 +19,24 @@ export class GuardPipe {
   /**
    * Sends the ports, unless this pipe has had them. A guard that starts creates a new pipe.
    * @param held those that containers hold now. They are not sent, but a change makes the guard look for programs that take a port
-   * @param first the ports that are new, if nothing else is. The guard closes them before it reads the list
    */
-  send(path: string, ports: readonly string[], held: readonly string[], first: readonly string[]): Delivery {
+  send(path: string, ports: readonly string[], held: readonly string[]): Delivery {
+    return this.#deliver(path, lineOf(ports), held);
+  }
+
+  /** Sends words that the guard adds to its list at once. The next list replaces them. */
+  sendFirst(path: string, words: readonly string[]): Delivery {
+    return this.#deliver(path, `first ${lineOf(words)}`, []);
+  }
+
+  #deliver(path: string, line: string, held: readonly string[]): Delivery {
     try {
       const pipe = statSync(path, { throwIfNoEntry: false });
       if (pipe?.isFIFO() !== true) return 'absent';
-      const line = lineOf(ports);
       const news = [pipe.ino, pipe.birthtimeMs, line, held].join();
       if (news === this.#last) return 'sent';
       this.#last = undefined;
-      const ahead = first.length > 0 ? `first ${lineOf(first)}` : '';
-      const text = `${this.#isCut ? '\n' : ''}${ahead}${line}`;
+      const text = `${this.#isCut ? '\n' : ''}${line}`;
       this.#isCut = write(path, text) < text.length;
       if (this.#isCut) return 'failed';
       this.#last = news;

@@ -102,11 +102,34 @@ function shortened(words: readonly string[]): string[] {
   ];
 }
 
-/** Returns the fixed ports that lasting words have gained; none if they have changed in another way too. */
-export function onlyGained(before: ReadonlySet<string> | undefined, now: readonly string[]): string[] {
-  const gained = now.filter((word) => !before?.has(word));
-  const keepsAll = now.length - gained.length === before?.size;
-  return keepsAll && gained.every((word) => closedBy(word) !== undefined) ? shortened(gained) : [];
+const isAboutRoutes = (word: string): boolean => word === ROUTES_WORD || addressIn(word) !== undefined;
+
+export interface Claims {
+  /** The guard's list. It is built on demand, because a new port must not wait for it. */
+  readonly ports: readonly string[];
+  /** The words to remember. */
+  readonly lasting: readonly string[];
+  /** The list's other words, which follow the running containers. */
+  readonly passing: readonly string[];
+  /** The ports that matter to the guard, and that containers hold now. */
+  readonly held: readonly string[];
+}
+
+/**
+ * Compares two lists.
+ * @returns `first`: the words that close what is new. A range or an address comes with the words that spare some of its ports.
+ * `onlyGains`: whether the earlier list and these words close the same as the new list
+ */
+export function changeOf(before: Claims, now: Claims): { first: string[]; onlyGains: boolean } {
+  const known = new Set(before.lasting);
+  const gained = now.lasting.filter((word) => !known.has(word));
+  const keepsAll = now.lasting.length - gained.length === known.size;
+  const hasOnlyPorts = gained.every((word) => closedBy(word) !== undefined);
+  const context = hasOnlyPorts ? [] : [...now.lasting.filter(isAboutRoutes), ...now.passing];
+  return {
+    first: [...shortened(gained.filter((word) => !isAboutRoutes(word))), ...context],
+    onlyGains: keepsAll && now.passing.join() === before.passing.join(),
+  };
 }
 
 export class PortClaims {
@@ -154,8 +177,7 @@ export class PortClaims {
   }
 
   /**
-   * Returns the guard's list, the words to remember, and the ports that matter to the guard and that containers hold now. A stopped container keeps its claim,
-   * because Docker gives no notice before it starts again.
+   * A stopped container keeps its claim, because Docker gives no notice before it starts again.
    * @param all the host's containers, also stopped ones
    * @param now milliseconds of a clock that nobody sets
    */
@@ -164,7 +186,7 @@ export class PortClaims {
     options: Options,
     now: number,
     localRange = DEFAULT_LOCAL_RANGE,
-  ) {
+  ): Claims {
     const publishers = all.map((container) => this.#read(container, all, options));
     const claims = publishers.flatMap(({ owner, labeled }) =>
       labeled === undefined ? [] : { labeled, owner },
@@ -186,15 +208,18 @@ export class PortClaims {
         ({ owner, labeled }) => owner === container && labeled.some(({ choices }) => choices.length > 0),
       );
     const chosen = hostPortsOf(holding, (one) => one.chosen);
-    const words = [
-      ...shortened(lasting),
+    const passing = [
       ...portWords(chosen, 'now:'),
       ...sparingWords(unlabeled, lasting, localRange, hasNoLabeledChoice),
-    ];
+    ].sort();
     const hasRanges = lasting.some((word) => word.startsWith('any:'));
     return {
-      ports: words.length === 0 ? lasting : words.sort(),
+      get ports() {
+        const words = [...shortened(lasting), ...passing];
+        return words.length === 0 ? lasting : words.sort();
+      },
       lasting,
+      passing,
       held: [...held, ...(hasRanges ? unlabeled.flatMap((one) => one.held) : [])].sort(),
     };
   }

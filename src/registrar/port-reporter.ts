@@ -6,11 +6,13 @@ import type { Engine } from './engine.js';
 import { guardPipeFile, portsFile, readPorts, writeState } from './files.js';
 import { GuardPipe } from './guard-pipe.js';
 import { readLocalRange } from './interfaces.js';
-import { onlyGained, PortClaims } from './port-claims.js';
+import { type Claims, changeOf, PortClaims } from './port-claims.js';
 
 /** Only the newest stopped containers are inspected, because a build host may have thousands. */
 const MOST_STOPPED = 200;
 const RETRY_MS = 1000;
+/** After a new port, the list waits this long for the next container. A long one would keep the guard busy while that starts. */
+const QUIET_MS = 1000;
 
 const canPublish = ({ HostConfig }: InspectedContainer): boolean =>
   Object.keys(HostConfig?.PortBindings ?? {}).length > 0 ||
@@ -28,9 +30,10 @@ export class PortReporter {
   /** The containers that were inspected for other reasons while the stopped ones are read; undefined afterwards. */
   #fresh: Set<string> | undefined = new Set();
   #saved: string;
-  /** The lasting words of the last report. */
-  #reported: ReadonlySet<string> | undefined;
-  #retry: NodeJS.Timeout | undefined;
+  #reported: Claims | undefined;
+  /** Until then, the guard does without the list, because it has every change. */
+  #quietUntil = 0;
+  #timer: NodeJS.Timeout | undefined;
 
   constructor(
     private readonly engine: Pick<Engine, 'listStopped' | 'inspect'>,
@@ -77,20 +80,35 @@ export class PortReporter {
   report(): void {
     if (this.#fresh !== undefined) return;
     const settings = this.settings();
-    const all = [...this.#containers.values()];
-    const { ports, lasting, held } = this.#claims.update(all, settings, performance.now(), readLocalRange());
-    clearTimeout(this.#retry);
-    if (
-      this.#pipe.send(guardPipeFile(settings), ports, held, onlyGained(this.#reported, lasting)) === 'failed'
-    )
-      this.#retry = setTimeout(() => this.report(), RETRY_MS).unref();
-    this.#reported = new Set(lasting);
-    this.#remember(settings, lasting);
+    const [path, now] = [guardPipeFile(settings), performance.now()];
+    const claims = this.#claims.update([...this.#containers.values()], settings, now, readLocalRange());
+    this.#sendFirst(path, claims, now);
+    clearTimeout(this.#timer);
+    if (now < this.#quietUntil) {
+      this.#reportIn(this.#quietUntil - now);
+      return;
+    }
+    if (this.#pipe.send(path, claims.ports, claims.held) === 'failed') this.#reportIn(RETRY_MS);
+    this.#remember(settings, claims.lasting);
+  }
+
+  /** Sends what is new since the last report, and decides whether the list can wait. */
+  #sendFirst(path: string, claims: Claims, now: number): void {
+    const { first, onlyGains } = changeOf(this.#reported ?? claims, claims);
+    this.#reported = claims;
+    const isSent = first.length === 0 || this.#pipe.sendFirst(path, first) === 'sent';
+    if (!isSent || !onlyGains) this.#quietUntil = 0;
+    else if (first.length > 0) this.#quietUntil = now + QUIET_MS;
+  }
+
+  #reportIn(ms: number): void {
+    this.#timer = setTimeout(() => this.report(), ms).unref();
   }
 
   /** Makes the guard look at Docker. If that is stopping, a labeled container may get an unlabeled one's port at its next start. */
   onExit(): void {
     this.#pipe.forget();
+    this.#quietUntil = 0;
     this.report();
   }
 

@@ -62,7 +62,11 @@ const OPEN = fromOutside(80, SITE, UNLABELED);
 const registrar = (): string => registrarName(topology.id);
 
 const untilReached = (targets: readonly Target[], ms = 60_000) =>
-  until(targets.join(), ms, async () => (await stranger.reaches(targets)).length === targets.length);
+  until('the stranger reaches its targets', ms, async () => {
+    const reached = await stranger.reaches(targets);
+    expect(targets.filter((target) => !reached.includes(target))).toEqual([]);
+    return true;
+  });
 
 /** Returns the ports that Docker has chosen for a container, as the stranger's targets. Docker 20 may choose one for each version of IP. */
 async function chosenFor(name: string): Promise<Target[]> {

@@ -26,6 +26,9 @@ const socket = (protocol: string, local: string, program?: string): string =>
 const translation = (chain: string, port: number): string =>
   `-A ${chain} -p tcp -m tcp --dport ${port} -j DNAT --to-destination 172.18.0.2:80\n`;
 
+/** Writes the commands for the second copy to /run/held. */
+const HOLDING_NFT = `case $1 in -c) cat >/dev/null ;; -i) exec cat >/run/held ;; *) ${nftFor('labeled')} ;; esac`;
+
 function hostWith(shell: Shell, stored: string, stubs: Record<string, string | null> = {}) {
   const host = new StubbedHost(shell);
   const install = (labeled: LabeledRules | undefined): void =>
@@ -366,7 +369,7 @@ describe.each(POSIX_SHELLS)('under %s, the labeled ports', (shell) => {
 
   it('close in the second copy while the slow work hangs, which then skips the outdated lists', async () => {
     const { host, run, closed, watch } = hostWith(shell, '5432/tcp', {
-      nft: `case $1 in -c) cat >/dev/null ;; -i) exec cat >/run/held ;; *) ${nftFor('labeled')} ;; esac; status=$?; cat /run/nft >>/run/all; exit $status`,
+      nft: `${HOLDING_NFT}; status=$?; cat /run/nft >>/run/all; exit $status`,
       ss: '[ ! -e /run/slow ] || { : >/run/hanging; while [ -e /run/slow ]; do sleep 0.02; done; }',
     });
     await run();
@@ -380,37 +383,50 @@ describe.each(POSIX_SHELLS)('under %s, the labeled ports', (shell) => {
     expect(closed()).toBe('6002/tcp');
   });
 
-  it('close in the second copy ahead of their list, which replaces those rules at the next round', async () => {
-    const { host, run, watch } = hostWith(shell, '5432/tcp', {
-      nft: `case $1 in -c) cat >/dev/null ;; -i) exec cat >/run/held ;; *) ${nftFor('labeled')} ;; esac`,
-    });
+  it('close in the early chains of the second copy, until their list replaces those rules', async () => {
+    const { host, run, watch } = hostWith(shell, '5432/tcp', { nft: HOLDING_NFT });
     await run();
     await watch(
-      `1) await '[ -s /run/held ]'; send 'first ports 6001/tcp end'; send 'ports 5432/tcp 6001/tcp end'; await 'grep -q 6001 ${STORED}' ;;
-       2) await 'grep -q "5432, 6001" /run/held'; exit 1 ;;`,
+      `1) await 'grep -q "^flush" /run/held'; send 'first ports 6001/tcp end'; send 'first ports any:7000-7009/tcp routes open:7001/tcp end'
+        await 'grep -q "7009.*172.16" /run/held'; cp /run/held /run/early
+        send 'ports 5432/tcp 6001/tcp end'; await 'tail -n 2 /run/held | grep -q "5432, 6001.*early_forward"'; exit 1 ;;`,
     );
-    const lines = host.read('/run/held')?.split('\n') ?? [];
-    const first = lines.find((line) => line.startsWith('insert ')) ?? '';
-    expect(first.match(/(?<=_held input )[^;]+/g)?.toReversed()).toEqual([
+    const lastLine = (path: string): string => host.read(path)?.trim().split('\n').at(-1) ?? '';
+    expect(host.read('/run/held')).toMatch(/early_input \{ type filter hook input .*early_forward \{ type/);
+    expect(lastLine('/run/early').match(/(?<=_held (early_)?input )[^;]+/g)).toEqual([
       'ct direction reply accept',
-      'tcp dport { 80, 443, 22 } accept',
+      'ct state related accept',
       'tcp dport 8000-8099 accept',
+      'tcp dport { 80, 443, 22 } accept',
       'tcp dport 6001 jump sources',
+      'tcp dport 7001 accept',
+      'meta nfproto ipv6 ct state new tcp dport 7000-7009 jump sources',
     ]);
-    expect(first).toContain('proto-dst 6001 jump sources');
-    expect(lines.findLast((line) => line !== '')).toMatch(/^flush chain .*dport \{ 5432, 6001 \} jump/);
+    expect(lastLine('/run/early')).toMatch(/early_forward [^;]*proto-dst 6001 jump sources/);
+    expect(lastLine('/run/early')).not.toMatch(/_held (input|forward)/);
+    expect(lastLine('/run/held')).toMatch(
+      /^flush .*\{ 5432, 6001 \} jump.*flush chain [^;]* early_forward;$/,
+    );
   });
 
-  it('stay closed in the second copy if a round precedes their list', async () => {
-    const { host, run, watch } = hostWith(shell, '', {
-      nft: `case $1 in -c) cat >/dev/null ;; -i) exec cat >/run/held ;; *) ${nftFor('labeled')} ;; esac`,
-    });
+  it('stay closed in the second copy if other news precede their list', async () => {
+    const { host, run, watch } = hostWith(shell, '5432/tcp', { nft: HOLDING_NFT });
     await run();
     await watch(
-      `1) send 'ports 5432/tcp end'; await 'grep -q 5432 /run/held'; send 'first ports 6001/tcp end'; await 'grep -q 6001 /run/held' ;;
-       2) await 'grep -q "5432, 6001" /run/held'; exit 1 ;;`,
+      `1) send 'first ports 6001/tcp end'; send 'first ports 6002/tcp end'; await 'grep -q 6002 /run/held'
+        echo '${socket('tcp', '*:5432', 'postgres').trim()}' >/run/sockets ;;
+       2) await 'grep -q "22, 5432.*5432, 6001" /run/held'; exit 1 ;;`,
     );
-    expect(host.read('/run/held')?.trim().split('\n').at(-1)).toMatch(/^flush chain .*\{ 5432, 6001 \} jump/);
+    expect(host.read('/run/held')?.trim().split('\n').at(-1)).toMatch(
+      / input tcp dport \{ 5432, 6001, 6002 \} jump/,
+    );
+  });
+
+  it('close ahead of their list without a second copy, also as the first ones', async () => {
+    const { run, closed, watch } = hostWith(shell, '', { nft: null });
+    await run();
+    await watch(`1) send 'first ports 6001/tcp routes end'; await 'grep -q 6001 ${STORED}'; exit 1 ;;`);
+    expect(closed()).toBe('6001/tcp');
   });
 
   it('do not disturb the watch over the private ports', async () => {

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { closeSync, constants, openSync, readSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { describe, expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Containers } from '../../../src/registrar/containers.js';
 import { GuardPipe } from '../../../src/registrar/guard-pipe.js';
 import { PortClaims, RELEASE_MS } from '../../../src/registrar/port-claims.js';
@@ -193,29 +193,69 @@ describe.skipIf(process.platform === 'win32')('the guard', () => {
     expect(read()).toBe('ports  end\n');
     [all, isBusy] = [later, false];
     await list();
-    expect(read()).toBe('ports 5432/tcp end\n');
+    expect(read()).toBe('first ports 5432/tcp routes end\n');
   });
 
-  it('gets new ports ahead of the list if nothing else changes, and the list again at the registrar’s end', async () => {
-    const { startGuard, startRegistrar } = onHost(stopped(db()));
+  /** Returns a registrar whose guard has the list with the port 5432, on a clock that the test advances. */
+  async function withList(...others: InspectedContainer[]) {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const { startGuard, startRegistrar } = onHost(stopped(db()), ...others);
     const [read, reporter] = [startGuard(), startRegistrar()];
     await reporter.onConnected();
     expect(read()).toBe('ports 5432/tcp end\n');
-    const site = stopped(container('site', { labels: NAMED }));
-    reporter.onInspected(site.Id, site);
-    expect(read()).toBe('first ports 8080/tcp end\nports 5432/tcp 8080/tcp end\n');
+    const see = (one: InspectedContainer): string => {
+      reporter.onInspected(one.Id, one);
+      return read();
+    };
+    const after = (ms: number): string => {
+      vi.advanceTimersByTime(ms);
+      return read();
+    };
+    return { reporter, see, after };
+  }
+  const site = (port: number) => container(`site${port}`, { labels: NAMED, ports: { '80/tcp': port } });
+
+  it('gets only the new ports of a stack, and the list a second after the last one', async () => {
+    const { see, after } = await withList();
+    expect([see(stopped(site(8080))), see(site(8080)), after(900)]).toEqual([
+      'first ports 8080/tcp end\n',
+      '',
+      '',
+    ]);
+    expect([see(stopped(site(8082))), after(900), after(100), after(5000)]).toEqual([
+      'first ports 8082/tcp end\n',
+      '',
+      'ports 5432/tcp 8080/tcp 8082/tcp end\n',
+      '',
+    ]);
+  });
+
+  it('gets the list at once if an unlabeled container takes a port, or the registrar ends', async () => {
+    const { reporter, see, after } = await withList();
+    see(stopped(site(8080)));
+    expect(see(unlabeled)).toBe('ports 8080/tcp end\n');
+    see(stopped(site(8082)));
     reporter.onExit();
-    expect(read()).toBe('ports 5432/tcp 8080/tcp end\n');
-    reporter.onInspected(site.Id, choosing(site));
-    expect(read()).toMatch(/^ports [^\n]* any:[^\n]*\n$/);
+    expect(after(0)).toBe('ports 8080/tcp 8082/tcp end\n');
+  });
+
+  it('gets a new range or address ahead of the list, with the ports that it must spare', async () => {
+    const { see } = await withList(container('neighbor', { ports: { '80/tcp': 40_000 } }));
+    expect(see(choosing(stopped(site(8080))))).toBe(
+      `first ports ${ANY} routes open:40000/tcp end\nports 5432/tcp ${ANY} open:40000/tcp end\n`,
+    );
+    expect(see(at('2001:db8::2', stopped(site(443))))).toBe(
+      'first ports 443/tcp at:2001:db8::2 routes via:443=80/tcp=2001:db8::2 open:40000/tcp end\n',
+    );
   });
 
   it('gets a new line after one that did not fit', () => {
     const { path, startGuard } = onHost();
     const [read, pipe] = [startGuard(), new GuardPipe()];
-    expect(pipe.send(path, Array(200_000).fill('5432/tcp'), [], [])).toBe('failed');
+    expect(pipe.send(path, Array(200_000).fill('5432/tcp'), [])).toBe('failed');
     while (read() !== '');
-    expect([pipe.send(path, ['53/udp'], [], []), read()]).toEqual(['sent', '\nports 53/udp end\n']);
+    expect([pipe.send(path, ['53/udp'], []), read()]).toEqual(['sent', '\nports 53/udp end\n']);
   });
 
   it('gets the list whenever it starts, with the ports of the registrar’s last run', async () => {

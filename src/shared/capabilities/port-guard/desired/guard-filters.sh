@@ -108,11 +108,14 @@ are_listed() {
   [ $(($(printf '%s\n' "$2" | wc -l))) = $count ] && [ "$(printf '%s\n' "$2" | grep -cw "$mark")" = $count ]
 }
 
+## nft_hook TABLE CHAIN HOOK
+nft_hook() { echo "add chain $family $1 $2 { type filter hook $3 priority $priority; policy accept; }"; }
+
 ## nft_table NAME FLAGS: prints the commands that create the table.
 nft_table() {
   echo "add table $family $1 { $2 }"
   for chain in $chains; do echo "add chain $family $1 $chain"; done
-  for chain in $hooks; do echo "add chain $family $1 $chain { type filter hook $chain priority $priority; policy accept; }"; done
+  for chain in $hooks; do nft_hook "$1" "$chain" "$chain"; done
   mark_rules nft
   printf '%s\n' "$rules" | sed "s/.*/add rule $family $1 & comment \"$mark\"/"
 }

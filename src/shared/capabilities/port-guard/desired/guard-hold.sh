@@ -39,42 +39,48 @@ boot_file_changed() {
 
 can_hold() { ! saves_ruleset && echo "add table ip ${guard}_test { flags owner; }" | nft_lines -c >/dev/null 2>&1; }
 
-## Prints one line of commands for each table.
+## Prints one line of commands for each table. New labeled ports have early chains, whose verdict "accept" does not skip the others.
 held_tables() {
   for each in api private labeled; do
-    if use $each; then nft_table "${table?}_held" 'flags owner;' | tr '\n' ';' && echo; fi
+    use $each || continue
+    nft_table "${table?}_held" 'flags owner;' | tr '\n' ';'
+    [ $each != labeled ] || for chain in ${hooks?}; do nft_hook "${table}_held" "early_$chain" "$chain" | tr '\n' ';'; done
+    echo
   done
 }
 
-## Puts rules for only these ports in front of the others, so the last one comes first. The next update replaces them.
-# shellcheck disable=SC2154
-close_first() {
-  wanted=$1 copied='' line_start="insert rule inet ${labeled}_held "
-  list_open
-  for protocol in tcp udp; do
-    sort_ports $protocol
-    [ -n "$closed" ] || continue
-    rule input "$protocol=$closed" sources && rule input "$protocol=$open$of_programs" accept
-    rule forward "published-$protocol=$closed" sources && rule forward "published-$protocol=$open$of_swarm" accept
-  done
-  rule input reply accept && rule forward reply accept && echo
-}
-
-## Docker opens a port some 25 ms after it has created the container. So this starts no process, and nft is already running.
+## empty_chains PREFIX: prints the commands that empty the two chains with this prefix, and directs further rules to them.
 # shellcheck disable=SC2034
-update_copy() {
-  filter=nft line_start="add rule inet ${labeled}_held " line_end='; '
-  case ${message:-} in 'first '*) close_first "${message#first }"; return ;; esac
-  load_newest && [ "$copied" != "${wanted?}, ${taken?}" ] || return 0
-  copied="$wanted, $taken"
-  printf 'flush chain inet %s %s; ' "${labeled}_held" input "${labeled}_held" forward
+empty_chains() {
+  filter=nft line_start="add rule inet ${labeled}_held $1" line_end='; '
+  printf 'flush chain inet %s %s; ' "${labeled}_held" "${1}input" "${labeled}_held" "${1}forward"
+}
+
+## $early has the words that have come ahead of the list, so the time does not depend on the list's length.
+copy_first() {
+  early="$early $1" && wanted=$early
+  empty_chains early_
   port_rules
+  case $early in *routes*) route_rules ;; esac
   echo
 }
 
+copy_list() {
+  load_newest && { [ -n "$early" ] || [ "$copied" != "$wanted, ${taken?}" ]; } || return 0
+  copied="$wanted, $taken" early=''
+  empty_chains ''
+  port_rules
+  [ -z "$wanted" ] || route_rules
+  empty_chains early_
+  echo
+}
+
+## Docker opens a port some 25 ms after it has created the container. So this starts no process, and nft is already running.
+update_copy() { case ${message:-} in 'first '*) copy_first "${message#first }" ;; news) copy_list ;; esac; }
+
 ## hold SECONDS: holds the tables, compares the host's interfaces at this interval, and returns when the rules are outdated.
 hold() {
-  held=$(lookalikes) copied=''
+  held=$(lookalikes) copied='' early=''
   load_newest
   {
     held_tables

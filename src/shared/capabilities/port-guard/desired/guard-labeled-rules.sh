@@ -74,7 +74,6 @@ port_rules() {
     rule forward "published-$protocol=$unlabeled" accept
     rule forward state=new "published-$protocol=$ranges" bridges
   done
-  [ -z "$wanted" ] || route_rules
 }
 
 ## via_rules ,PORTS VERDICT: prints rules for the ports at the containers' public addresses to which these ports of the host lead.
@@ -109,6 +108,7 @@ route_rules() {
 
 labeled_rules() {
   port_rules
+  [ -z "$wanted" ] || route_rules
   interface_rules bridges out "$labeled_bridges" sources return
   source_rules "$labeled_bridges" "$private_networks $labeled_admitted"
 }

@@ -29,18 +29,21 @@ open_pipes() {
 }
 
 ## The files are overwritten in place, which needs no new memory.
-announce_list() { printf '%s\n' "$1" 1<>"$state_file.list" && { [ -n "${2:-}" ] || echo news >&3; } && echo news >&5; }
+announce_list() { list=$1 && printf '%s\n' "$list" 1<>"$state_file.list" && echo news >&3 && echo news >&5; }
 
 announce_taken() { printf '%s\n' "$taken" 1<>"$state_file.taken" && echo news >&3; }
 
-## The file gets them too, or a round that precedes their list would open them again.
-announce_first() { [ -z "${last_list:-}" ] || echo "$last_list ${parsed?}" 1<>"$state_file.list"; has_first=yes; echo "first $parsed" >&3; }
+## The file gets the words too, or news that precede their list would open the ports again.
+announce_first() { list=$list${list:+ }$1 && printf '%s\n' "$list" 1<>"$state_file.list"; echo "first $1" >&3; }
 
-## A long list takes longer than a container's start. So if it only has more ports, these come first, and the second copy gets the rest later.
+## A long list takes longer than a container's start. So the registrar sends new ports first, and the list when no more of them come.
 relay() {
+  read -r list <"$state_file.list"
   while read -r message; do
+    ## Most lists only say that a container has started or stopped, and parsing a long one would delay a new port.
+    if [ "$message" = "ports $list end" ]; then announce_list "$list"; continue; fi
     parse_ports "${message#first }" || { warn 'The registrar has sent something other than ports.'; continue; }
-    case $message in first*) announce_first ;; *) announce_list "$parsed" "${has_first:-}"; has_first='' last_list=$parsed ;; esac
+    case $message in first*) announce_first "${parsed?}" ;; *) announce_list "$parsed" ;; esac
   done
 }
 
@@ -80,11 +83,13 @@ announce_round() {
 ## await_news SECONDS: waits for the next round, or until the second copy may be outdated.
 await_news() { if has_labeled_ports; then read -r message <&3; else sleep "$1"; fi; }
 
-## Waits for about a minute, in which no second copy is held.
+## Waits for about a minute, in which no second copy is held. So new ports are left to the slow work.
 await_minute() {
   has_labeled_ports || { sleep 60; return; }
   waited=0
-  while [ $waited -lt 15 ] && read -r message <&3; do [ -n "$message" ] || waited=$((waited + 1)); done
+  while [ $waited -lt 15 ] && read -r message <&3; do
+    case $message in '') waited=$((waited + 1)) ;; first*) echo news >&5 ;; esac
+  done
 }
 
 is_vacant() { case ${sockets?} in *" $1 "*) return 1 ;; esac; }
