@@ -23,6 +23,8 @@ export interface Workplace {
   readonly folder: string;
   readonly passphraseFile: string;
   readonly signal: AbortSignal;
+  /** Whether an apply may close ports that are in use. */
+  readonly closesPorts?: boolean;
   /** Returns whether the operator has edited a document back to an earlier state. */
   goesBack?(file: string): boolean;
   log(text: string): void;
@@ -81,8 +83,7 @@ export class Computer {
       ['plan', 'apply'].includes(command) && this.workplace.goesBack?.(file) ? ['--overwrite'] : [];
     // The test removes nodes whatever runs on them, and losses.ts requires that the plan has announced the outage.
     if (command === 'apply') consent.push('--lose-service', SERVICE, '--lose-service', RESOLVED);
-    const hasClosePort = this.checkout === undefined;
-    if (command === 'apply' && hasClosePort) consent.push('--close-port', '*');
+    if (command === 'apply' && this.workplace.closesPorts) consent.push('--close-port', '*');
     const argv = [...program, ...words, ...consent, ...vault];
     const env = { ...process.env, RAFTYARD_HOME: this.home };
     const started = Date.now();

@@ -38,6 +38,7 @@ export class Operator {
   nodes: Node[] = [];
   /** Whether the document sets `dns.restartDocker`. The cluster then has no busy host, whose `--rm` container would block it. */
   restartsDocker = false;
+  readonly closesPorts = true;
   /** Everything that was logged. */
   transcript = '';
   readonly #id = randomUUID();
