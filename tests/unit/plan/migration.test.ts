@@ -133,6 +133,32 @@ describe('a migration of all servers', () => {
     expect(restarts.flatMap((step) => (runsAfter(plan, leave, step) ? step.host : []))).toEqual(['docker04']);
   });
 
+  it.each([
+    ['new servers', [...three('node', 1), node('node4', 4), node('node5', 5)]],
+    ['a new client', [...three('node', 1), node('client', 4, 'client')]],
+    ['a move', [node('node1', 1), node('node2', 2), node('node3', 4)]],
+  ])('restarts Docker on one busy host at a time, beside %s', (_, nodes) => {
+    const before = { ...cluster(...three('node', 1)), dns: DNS };
+    const listeners = [{ port: 53, address: '172.17.0.1', process: 'consul', protocol: 'udp' }] as const;
+    const withDns = appliedWithDns(before, seen(before), planApply(before, seen(before)));
+    const dns = { ...LOOK, running: [{ name: 'app', returns: true }] };
+    for (const hasHandover of [true, false]) {
+      const facts = onEach(
+        deployed(hasHandover ? before : cluster(...three('node', 1))),
+        ({ agent, ...found }) => ({
+          ...found,
+          dns,
+          ...(agent && { ...(hasHandover && { ...withDns[found.host], listeners }), agent }),
+        }),
+      );
+      const plan = planApply({ ...cluster(...nodes), dns: { ...DNS, resolver: true } }, facts);
+      const restarts = stepsOfKind(plan, 'engine-dns');
+      expect(restarts).toHaveLength(nodes.length);
+      for (const [at, { needs, startAfter = [] }] of restarts.slice(1).entries())
+        expect([...needs, ...startAfter]).toContain(restarts[at]?.id);
+    }
+  });
+
   it('moves a sole server that keeps its name through a temporary name', () => {
     const plan = planApply(cluster(node('old', 2), node('client', 3, 'client')), deployed(before));
     expect(issuesToResolve(plan)).toEqual(['confirm node-leaves', 'confirm writes-stop']);

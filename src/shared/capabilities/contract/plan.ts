@@ -89,7 +89,10 @@ export interface PlanPart {
   readonly prepareHost: ((host: PlannedHost, conditions: HostConditions) => HostChanges) | null;
   /** Adds its steps that let new addresses reach the existing agents, and returns all such steps. No agent starts or stops before them. */
   readonly admitAddresses: ((builder: PlanBuilder, draft: Draft) => readonly string[]) | null;
-  /** Adds its steps that follow the preparation of the hosts, and returns those that must succeed before an agent is stopped. */
+  /**
+   * Adds its steps that follow the preparation of the hosts, and returns those that must succeed before an agent is stopped. It runs for the
+   * new hosts before the moves, and for the others after them.
+   */
   readonly beforeAgents: ((builder: PlanBuilder, draft: Draft) => readonly string[]) | null;
   /** Adds its steps at its position in `APPLY`, including removal if the document turns it off. `tokens` is null without a leader. */
   readonly phase: (builder: PlanBuilder, draft: Draft, tokens: TokenSteps | null) => void;

@@ -76,10 +76,16 @@ function addContainersDns(
 const after = (gate: Order, { node }: NodeWork, restart: string): Order =>
   node.role === 'server' ? { needs: [restart] } : { ...gate, startAfter: [restart] };
 
+/** Returns the plan's last restart of Docker so far that interrupts containers, if there is one. It follows the others. */
+const lastRestartIn = ({ steps }: PlanBuilder): string[] =>
+  steps
+    .flatMap(({ id, action, risk }) => (action.kind === 'engine-dns' && risk !== 'low' ? id : []))
+    .slice(-1);
+
 /** Adds the DNS steps that precede the agents' own. @returns the steps that must succeed before an agent is stopped */
 export function addEarlySteps(builder: PlanBuilder, draft: Draft): readonly string[] {
   const handovers: string[] = [];
-  let gate: Order = { needs: draft.saved };
+  let gate: Order = { needs: draft.saved, startAfter: lastRestartIn(builder) };
   for (const work of inRestartOrder(nodeWorkOf(draft))) {
     const lane = builder.lane(work.node);
     if (needOf(work).resolverUndo === 'for-agent' && work.need === 'run') addResolverRemoval(lane, true);
@@ -167,6 +173,7 @@ function addProofs(builder: PlanBuilder, draft: Draft, works: readonly NodeWork[
 
 /** Adds the DNS steps that wait for the servers of their datacenter. An unavailable client does not block other hosts. */
 export function addLateSteps(builder: PlanBuilder, draft: Draft): void {
+  const early = lastRestartIn(builder);
   for (const { name, works } of draft.datacenters) {
     if (works.some(({ held }) => held !== undefined)) continue;
     const needs = builder.steps.flatMap(({ id, action }) =>
@@ -177,7 +184,10 @@ export function addLateSteps(builder: PlanBuilder, draft: Draft): void {
     const startAfter = builder.steps.flatMap(({ id, node = '', action }) =>
       action.kind === 'container-replace' && names.has(node) ? [id] : [],
     );
-    const restarts = addPerHostSteps(builder, works, draft.options, { needs, startAfter });
+    const restarts = addPerHostSteps(builder, works, draft.options, {
+      needs,
+      startAfter: [...startAfter, ...early],
+    });
     const settled = restarts.length > 0 ? [addQuorum(builder, works, restarts)] : needs;
     // With ACLs, DNS needs the policy of the anonymous token.
     addProofs(builder, draft, works, { needs: [...settled, ...(draft.ordered.given ?? [])], startAfter });
