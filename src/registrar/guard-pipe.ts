@@ -6,8 +6,15 @@ export type Delivery = 'sent' | 'absent' | 'failed';
 
 const lineOf = (words: readonly string[]): string => `ports ${words.join(' ')} end\n`;
 
+/** Returns what tells a pipe from an earlier one at its path; undefined if there is none. A guard that starts creates a new pipe. */
+function identityOf(path: string): string | undefined {
+  const pipe = statSync(path, { throwIfNoEntry: false });
+  return pipe?.isFIFO() === true ? [pipe.ino, pipe.birthtimeMs].join() : undefined;
+}
+
 export class GuardPipe {
-  #last: string | undefined;
+  /** The last delivery, unless one has failed since. */
+  #last: { readonly pipe: string; readonly news: string } | undefined;
   /** The pipe has the beginning of a line, which the next one must not continue. */
   #isCut = false;
 
@@ -17,29 +24,32 @@ export class GuardPipe {
   }
 
   /**
-   * Sends the ports, unless this pipe has had them. A guard that starts creates a new pipe.
+   * Sends the ports, unless this pipe has had them.
    * @param held those that containers hold now. They are not sent, but a change makes the guard look for programs that take a port
    */
   send(path: string, ports: readonly string[], held: readonly string[]): Delivery {
     return this.#deliver(path, lineOf(ports), held);
   }
 
-  /** Sends words that the guard adds to its list at once. The next list replaces them. */
-  sendFirst(path: string, words: readonly string[]): Delivery {
-    return this.#deliver(path, `first ${lineOf(words)}`, []);
+  /** Sends words that the guard adds to its list at once. Returns whether it has them, and all earlier ones. */
+  sendFirst(path: string, words: readonly string[]): boolean {
+    const before = this.#last?.pipe;
+    return this.#deliver(path, `first ${lineOf(words)}`, []) === 'sent' && this.#last?.pipe === before;
   }
 
   #deliver(path: string, line: string, held: readonly string[]): Delivery {
+    const last = this.#last;
+    this.#last = undefined;
     try {
-      const pipe = statSync(path, { throwIfNoEntry: false });
-      if (pipe?.isFIFO() !== true) return 'absent';
-      const news = [pipe.ino, pipe.birthtimeMs, line, held].join();
-      if (news === this.#last) return 'sent';
-      this.#last = undefined;
-      const text = `${this.#isCut ? '\n' : ''}${line}`;
-      this.#isCut = write(path, text) < text.length;
-      if (this.#isCut) return 'failed';
-      this.#last = news;
+      const pipe = identityOf(path);
+      if (pipe === undefined) return 'absent';
+      const news = [line, held].join();
+      if (pipe !== last?.pipe || news !== last.news) {
+        const text = `${this.#isCut ? '\n' : ''}${line}`;
+        this.#isCut = write(path, text) < text.length;
+        if (this.#isCut) return 'failed';
+      }
+      this.#last = { pipe, news };
       return 'sent';
     } catch {
       return 'failed';

@@ -102,7 +102,7 @@ function shortened(words: readonly string[]): string[] {
   ];
 }
 
-const isAboutRoutes = (word: string): boolean => word === ROUTES_WORD || addressIn(word) !== undefined;
+const isRangeWord = (word: string): boolean => word.startsWith('any:');
 
 export interface Claims {
   /** The guard's list. It is built on demand, because a new port must not wait for it. */
@@ -124,10 +124,16 @@ export function changeOf(before: Claims, now: Claims): { first: string[]; onlyGa
   const known = new Set(before.lasting);
   const gained = now.lasting.filter((word) => !known.has(word));
   const keepsAll = now.lasting.length - gained.length === known.size;
-  const hasOnlyPorts = gained.every((word) => closedBy(word) !== undefined);
-  const context = hasOnlyPorts ? [] : [...now.lasting.filter(isAboutRoutes), ...now.passing];
+  const addresses = new Set(gained.flatMap((word) => addressIn(word) ?? []));
+  const hasNewRoutes = addresses.size > 0 || gained.includes(ROUTES_WORD);
   return {
-    first: [...shortened(gained.filter((word) => !isAboutRoutes(word))), ...context],
+    first: [
+      ...shortened(gained.filter((word) => addressIn(word) === undefined)),
+      ...(gained.some(isRangeWord) ? now.passing : []),
+      ...(hasNewRoutes
+        ? [ROUTES_WORD, ...now.lasting.filter((word) => addresses.has(addressIn(word) ?? ''))]
+        : []),
+    ],
     onlyGains: keepsAll && now.passing.join() === before.passing.join(),
   };
 }
@@ -212,7 +218,7 @@ export class PortClaims {
       ...portWords(chosen, 'now:'),
       ...sparingWords(unlabeled, lasting, localRange, hasNoLabeledChoice),
     ].sort();
-    const hasRanges = lasting.some((word) => word.startsWith('any:'));
+    const hasRanges = lasting.some(isRangeWord);
     return {
       get ports() {
         const words = [...shortened(lasting), ...passing];

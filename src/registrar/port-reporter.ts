@@ -13,6 +13,7 @@ const MOST_STOPPED = 200;
 const RETRY_MS = 1000;
 /** After a new port, the list waits this long for the next container. A long one would keep the guard busy while that starts. */
 const QUIET_MS = 1000;
+const LONGEST_QUIET_MS = 5000;
 
 const canPublish = ({ HostConfig }: InspectedContainer): boolean =>
   Object.keys(HostConfig?.PortBindings ?? {}).length > 0 ||
@@ -31,8 +32,8 @@ export class PortReporter {
   #fresh: Set<string> | undefined = new Set();
   #saved: string;
   #reported: Claims | undefined;
-  /** Until then, the guard does without the list, because it has every change. */
-  #quietUntil = 0;
+  /** The time in which the guard does without the list, because it has had every change. */
+  #quiet: { readonly since: number; readonly until: number } | undefined;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(
@@ -44,7 +45,7 @@ export class PortReporter {
     this.#saved = remembered.join();
   }
 
-  /** Forgets the containers, because events are missed without a connection. The guard keeps the last list. */
+  /** Forgets the containers, because events are missed without a connection. The guard keeps what it has. */
   onDisconnected(): void {
     this.#containers = new Map();
     this.#fresh = new Set();
@@ -84,10 +85,11 @@ export class PortReporter {
     const claims = this.#claims.update([...this.#containers.values()], settings, now, readLocalRange());
     this.#sendFirst(path, claims, now);
     clearTimeout(this.#timer);
-    if (now < this.#quietUntil) {
-      this.#reportIn(this.#quietUntil - now);
+    if (this.#quiet !== undefined && now < this.#quiet.until) {
+      this.#reportIn(this.#quiet.until - now);
       return;
     }
+    this.#quiet = undefined;
     if (this.#pipe.send(path, claims.ports, claims.held) === 'failed') this.#reportIn(RETRY_MS);
     this.#remember(settings, claims.lasting);
   }
@@ -96,9 +98,11 @@ export class PortReporter {
   #sendFirst(path: string, claims: Claims, now: number): void {
     const { first, onlyGains } = changeOf(this.#reported ?? claims, claims);
     this.#reported = claims;
-    const isSent = first.length === 0 || this.#pipe.sendFirst(path, first) === 'sent';
-    if (!isSent || !onlyGains) this.#quietUntil = 0;
-    else if (first.length > 0) this.#quietUntil = now + QUIET_MS;
+    const isSent = first.length === 0 || this.#pipe.sendFirst(path, first);
+    const since = this.#quiet?.since ?? now;
+    if (!isSent || !onlyGains) this.#quiet = undefined;
+    else if (first.length > 0)
+      this.#quiet = { since, until: Math.min(now + QUIET_MS, since + LONGEST_QUIET_MS) };
   }
 
   #reportIn(ms: number): void {
@@ -108,7 +112,7 @@ export class PortReporter {
   /** Makes the guard look at Docker. If that is stopping, a labeled container may get an unlabeled one's port at its next start. */
   onExit(): void {
     this.#pipe.forget();
-    this.#quietUntil = 0;
+    this.#quiet = undefined;
     this.report();
   }
 

@@ -422,6 +422,18 @@ describe.each(POSIX_SHELLS)('under %s, the labeled ports', (shell) => {
     );
   });
 
+  it('are stored, and spare a program, if their list never comes', async () => {
+    const { host, run, watch } = hostWith(shell, '5432/tcp', { nft: HOLDING_NFT });
+    host.write('/run/sockets', socket('tcp', '*:6001', 'postgres'));
+    await run();
+    await watch(
+      `1) await 'grep -q "^flush" /run/held'; send 'first ports 6001/tcp end'; await 'grep -q 6001 /run/held' ;;
+       2) await 'grep -q "22, 6001.*early_forward" /run/held'; await 'grep -q 6001 ${STORED}'; exit 1 ;;`,
+    );
+    expect(host.read(STORED)).toBe('ports 5432/tcp 6001/tcp end\n');
+    expect(host.read('/run/held')?.trim().split('\n').at(-1)).toMatch(/22, 6001 \} accept.* early_forward;$/);
+  });
+
   it('close ahead of their list without a second copy, also as the first ones', async () => {
     const { run, closed, watch } = hostWith(shell, '', { nft: null });
     await run();

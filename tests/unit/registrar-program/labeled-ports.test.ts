@@ -201,9 +201,13 @@ describe.skipIf(process.platform === 'win32')('the guard', () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
     onTestFinished(() => void vi.useRealTimers());
     const { startGuard, startRegistrar } = onHost(stopped(db()), ...others);
-    const [read, reporter] = [startGuard(), startRegistrar()];
+    let read = startGuard();
+    const reporter = startRegistrar();
     await reporter.onConnected();
     expect(read()).toBe('ports 5432/tcp end\n');
+    const restartGuard = (): void => {
+      read = startGuard();
+    };
     const see = (one: InspectedContainer): string => {
       reporter.onInspected(one.Id, one);
       return read();
@@ -212,7 +216,7 @@ describe.skipIf(process.platform === 'win32')('the guard', () => {
       vi.advanceTimersByTime(ms);
       return read();
     };
-    return { reporter, see, after };
+    return { reporter, see, after, restartGuard };
   }
   const site = (port: number) => container(`site${port}`, { labels: NAMED, ports: { '80/tcp': port } });
 
@@ -231,22 +235,31 @@ describe.skipIf(process.platform === 'win32')('the guard', () => {
     ]);
   });
 
-  it('gets the list at once if an unlabeled container takes a port, or the registrar ends', async () => {
-    const { reporter, see, after } = await withList();
+  it('gets the list after five seconds although new ports keep coming', async () => {
+    const { see, after } = await withList();
+    const waits = [0, 2, 4, 6, 8, 10].map((at) => see(stopped(site(8080 + at))) && after(900));
+    expect(waits).toEqual(['', '', '', '', '', expect.stringMatching(/^ports 5432.* 8090\/tcp end\n$/)]);
+  });
+
+  it('gets the list at once if an unlabeled container takes a port, the registrar ends, or it has restarted', async () => {
+    const { reporter, see, after, restartGuard } = await withList();
     see(stopped(site(8080)));
     expect(see(unlabeled)).toBe('ports 8080/tcp end\n');
     see(stopped(site(8082)));
     reporter.onExit();
     expect(after(0)).toBe('ports 8080/tcp 8082/tcp end\n');
+    restartGuard();
+    expect(see(stopped(site(8084)))).toBe('first ports 8084/tcp end\nports 8080/tcp 8082/tcp 8084/tcp end\n');
   });
 
   it('gets a new range or address ahead of the list, with the ports that it must spare', async () => {
     const { see } = await withList(container('neighbor', { ports: { '80/tcp': 40_000 } }));
     expect(see(choosing(stopped(site(8080))))).toBe(
-      `first ports ${ANY} routes open:40000/tcp end\nports 5432/tcp ${ANY} open:40000/tcp end\n`,
+      `first ports ${ANY} open:40000/tcp end\nports 5432/tcp ${ANY} open:40000/tcp end\n`,
     );
+    see(at('2001:db8::3', stopped(site(8082))));
     expect(see(at('2001:db8::2', stopped(site(443))))).toBe(
-      'first ports 443/tcp at:2001:db8::2 routes via:443=80/tcp=2001:db8::2 open:40000/tcp end\n',
+      'first ports 443/tcp routes at:2001:db8::2 via:443=80/tcp=2001:db8::2 end\n',
     );
   });
 

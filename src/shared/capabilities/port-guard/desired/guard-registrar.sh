@@ -1,6 +1,7 @@
 # Follows the registrar's list of labeled ports, and the programs of the host that take one of them.
 ## The relay overwrites one file with each list, and wakes two processes, which therefore see only the newest. One changes the second copy
-## at once. The other does the slow work. Each gets an empty line for each round, and starts no process while it is idle.
+## at once, also for words that come ahead of their list. The other does the slow work. Each gets an empty line for each round, and starts
+## no process while it is idle.
 ##
 ##   registrar ──▶ $registrar_pipe ──▶ relay ──┬──▶ descriptor 3 ──▶ update_copy
 ##   keep_rules ──▶ an empty line ─────────────┴──▶ descriptor 5 ──▶ keep_ports
@@ -47,7 +48,7 @@ relay() {
   done
 }
 
-## read_twice FILE: sets $first to its first line. Fails if it is being overwritten, in which case more news follow.
+## read_twice FILE: sets $first to its first line. Fails if it is being overwritten, in which case a list follows.
 read_twice() { read -r first <"$1" && read -r line <"$1" && [ "$first" = "$line" ]; }
 
 ## Sets $wanted and $taken for the second copy.
@@ -140,11 +141,14 @@ apply_state() {
   if with_state replace_state; then applied="$wanted, $taken"; else applied='failed, failed'; fi
 }
 
+## The registrar may end between new words and their list.
+has_unread_words() { read -r line <"$state_file.list" && [ "$line" != "$wanted" ]; }
+
 ## A process before this one may have ended in the middle of a change, so the first news set the rules in any case.
 keep_ports() {
   sockets=unread applied='' unread_rounds=0 eager_rounds=2 owners_due=$OWNER_ROUNDS
   while read -r message <&5; do
-    if [ -z "$message" ]; then
+    if [ -z "$message" ] && ! has_unread_words; then
       round=$((round + 1)) unread_rounds=$((unread_rounds + 1)) owners_due=$((owners_due - 1))
       case $wanted in *any:*) ;; *) [ "$eager_rounds" -gt 0 ] || [ $unread_rounds -ge $SOCKET_ROUNDS ] || continue ;; esac
       [ "$eager_rounds" = 0 ] || eager_rounds=$((eager_rounds - 1))

@@ -11,7 +11,7 @@
  * | `new:32769/tcp` | Spare this port of such a container until Docker has been asked. Docker may give it to another after its restart. |
  * | `at:ADDRESS` | Close this public address of a container, except at the public ports. |
  * | `via:443=8443/tcp=ADDRESS` | Port 8443 at that address is open or closed like the host's 443. A range names its first inner port. |
- * | `routes` | None of its own. Any list but an empty one closes the routes to the containers' private addresses. |
+ * | `routes` | Close the routes to the containers' private addresses. So does any other word of a whole list. |
  */
 import { groupBy } from '../../../group-by.js';
 import { coversPort, portEntries, portRange } from '../../../values/ports.js';
