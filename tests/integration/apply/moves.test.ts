@@ -1,90 +1,33 @@
 /** The settings that move data, `data` and `workdir`, on a secured cluster. The judge is a key that is read back. */
 
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { type ClusterSecrets, preflight } from '../../../src/main/engine/index.js';
-import type { HostConnection } from '../../../src/main/host/types.js';
-import { preparePracticeHosts } from '../../../src/main/range/index.js';
-import { memoryStore } from '../../../src/main/store/secrets/memory.js';
-import { WRITE_TOKEN } from '../../../src/shared/desired/index.js';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { preflight } from '../../../src/main/engine/index.js';
 import { planDestroy } from '../../../src/shared/operations/destroy/plan.js';
-import type { Topology } from '../../../src/shared/topology/types.js';
-import { putKey, readKey } from '../support/keys.js';
-import {
-  type Applied,
-  applyTo,
-  bareHosts,
-  destroyAll,
-  onHost,
-  rangeDocument,
-  rootScript,
-  sharedContext,
-  traces,
-} from '../support/range.js';
+import { readKey } from '../support/keys.js';
+import { applyTo, onHost, sharedContext } from '../support/range.js';
 import { secretsIn } from '../support/secrets.js';
-import { ALL, asking, changesLeft, secretsFor } from '../support/secured.js';
 import { afterEarlierSteps } from '../support/steps.js';
+import {
+  change,
+  container,
+  dataDirectory,
+  expectCleanDestroy,
+  host,
+  MOVED,
+  onServer,
+  secrets,
+  store,
+  topology,
+  withServer,
+  withToken,
+  written,
+} from './moving-server.js';
 
-const MOVED = '/opt/moved';
 const SNAPSHOT = 'snapshots/2020-01-01T00-00-00Z.snap';
 
-const store = memoryStore();
-let topology: Topology;
-let secrets: ClusterSecrets;
-let host: string;
-let container: string;
-let untouched: string;
-let written = 0;
-
-const onServer = (script: string): Promise<string> => rootScript(topology, host, script);
-const withToken = <T>(use: (connection: HostConnection) => Promise<T>): Promise<T> =>
-  asking(topology, host, secrets.token(WRITE_TOKEN), (_, connection) => use(connection));
-
-/** Returns the script that prints the data's directory on the host. */
-const dataDirectory = (): string =>
-  `$(docker inspect -f '{{range .Mounts}}{{if eq .Destination "/consul/data"}}{{.Source}}{{end}}{{end}}' ${container})`;
-const identity = (): Promise<string> =>
-  onServer(`cd "${dataDirectory()}"; cat node-id; stat -c ' %n %u:%g %a' . node-id raft`);
 const volumes = async (): Promise<string[]> => (await onServer('docker volume ls -q')).split('\n');
 
-/** Writes a key, applies a change, and checks that the same server has the key afterwards. */
-async function change(settings: Partial<Topology>, meanwhile = ''): Promise<Applied> {
-  const value = `value ${++written}`;
-  await withToken((connection) => putKey(connection, 'kept', value));
-  const before = await identity();
-  if (meanwhile !== '') await onServer(meanwhile);
-  topology = { ...topology, ...settings };
-  secrets = await secretsFor(topology, store);
-  const applied = await applyTo(topology, { secrets });
-  expect(applied.summary.result, JSON.stringify(applied.summary)).toBe('done');
-  expect(await withToken((connection) => readKey(connection, 'kept'))).toBe(value);
-  expect(await identity()).toBe(before);
-  expect(await changesLeft(topology, secrets)).toBe(0);
-  return applied;
-}
-
-beforeAll(async () => {
-  const all = await rangeDocument({ ...ALL, data: 'anonymous', dailySnapshots: 3, snapshotToken: true });
-  const [node] = all.datacenters[0]?.nodes ?? [];
-  if (node === undefined) throw new Error('the range has no node');
-  ({ host, container } = node);
-  const keys = { read: [], write: ['shop/'] };
-  topology = {
-    ...all,
-    hosts: all.hosts.filter(({ name }) => name === host),
-    datacenters: [{ name: 'dc1', nodes: [node] }],
-    applications: [{ name: 'shop', hosts: [host], services: [], keys, locks: false, readAgent: false }],
-    api: 'exposed',
-  };
-  await bareHosts(topology);
-  untouched = await traces(topology, host);
-  secrets = await secretsFor(topology, store);
-  expect((await applyTo(topology, { secrets })).summary.result).toBe('done');
-});
-
-afterAll(async () => {
-  await onServer(`rm -rf ${MOVED}`);
-  await bareHosts(topology);
-});
+withServer();
 
 describe('the only server of a secured cluster', () => {
   beforeEach(afterEarlierSteps);
@@ -112,39 +55,6 @@ describe('the only server of a secured cluster', () => {
     expect(await onServer(`ls -d "${dataDirectory()}"/raftyard-replaced-* | wc -l`)).toBe('1');
   });
 
-  it('does not start with an empty secret file, and is repaired even without its entrypoint', async () => {
-    const directory = '/opt/consul/.secret/agent';
-    await change(
-      {},
-      `: >${directory}/secret.json; docker restart ${container}
-       timeout 20 sh -c 'until docker logs ${container} 2>&1 | grep -q "The agent is not started"; do sleep 0.2; done'
-       docker stop ${container}; rm ${directory}/docker-entrypoint.sh`,
-    );
-    expect(await onServer(`docker inspect -f '{{.Path}}' ${container}`)).toBe(
-      `${directory}/docker-entrypoint.sh`,
-    );
-  });
-
-  it('guards the secret file of an earlier container without restarting it', async () => {
-    const directory = '/opt/consul/.secret/agent';
-    await onServer(
-      `id=$(docker inspect -f '{{.Id}}' ${container}); systemctl stop docker.socket docker
-       sed -i 's#${directory}/docker-entrypoint.sh#docker-entrypoint.sh#g' /var/lib/docker/containers/$id/config.v2.json
-       systemctl reset-failed; systemctl start docker
-       timeout 60 sh -c 'until curl -s 127.0.0.1:8500/v1/status/leader | grep -q 8300; do sleep 0.2; done'`,
-    );
-    const start = () => onServer(`docker inspect -f '{{.Path}} {{.State.StartedAt}}' ${container}`);
-    const before = await start();
-    expect(before).toMatch(/^docker-entrypoint\.sh /);
-    await change({});
-    expect(await start()).toBe(before);
-    await change(
-      {},
-      `: >${directory}/secret.json; docker restart ${container}
-       timeout 20 sh -c 'until docker logs ${container} 2>&1 | grep -q "_datacenter.*missing or incomplete"; do sleep 0.2; done'`,
-    );
-  });
-
   it('refuses to destroy if the working directory differs from the deployed one', async () => {
     const other = { ...topology, workdir: MOVED };
     const { issues } = planDestroy(other, await preflight(other, sharedContext(other)), { snapshot: false });
@@ -169,7 +79,7 @@ describe('the only server of a secured cluster', () => {
       ),
     ).toBe('/opt/consul/config/mine.json');
     expect(await onServer('grep -rl /opt/consul /etc/systemd/system || true')).toBe('');
-    expect(JSON.parse(await onServer(`cat ${MOVED}/.raftyard/state.json`)).history).toHaveLength(7);
+    expect(JSON.parse(await onServer(`cat ${MOVED}/.raftyard/state.json`)).history).toHaveLength(4);
   });
 
   it('runs on its original data again if the new container does not start', async () => {
@@ -187,16 +97,5 @@ describe('the only server of a secured cluster', () => {
     expect(await onHost(other, host, (connection) => second.heldBy(connection))).toBe(true);
   });
 
-  it('moves the files of the registrar and of the API guard', async () => {
-    await preparePracticeHosts({ ...topology, registerContainers: {} });
-    await change({ registerContainers: {}, api: 'containers' });
-    await change({ workdir: '/opt/consul', data: 'volume' });
-    expect(await onServer(`ls -d ${MOVED} 2>/dev/null || true`)).toBe('');
-    await change({ workdir: MOVED, data: 'anonymous' });
-  });
-
-  it('leaves nothing behind when it is destroyed', async () => {
-    expect((await destroyAll(topology)).result).toBe('done');
-    expect(await traces(topology, host)).toBe(untouched);
-  });
+  it('leaves nothing behind when it is destroyed', expectCleanDestroy);
 });
