@@ -1,52 +1,37 @@
 /** A user who needs a sudo password gets the same cluster, and the password is sent only to sudo. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Readable } from 'node:stream';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import type { ApplySummary, ProgressEvent } from '../../../src/main/engine/types.js';
-import { diagnoseCluster } from '../../../src/main/features/doctor/diagnose.js';
 import type { Change } from '../../../src/main/operations/cluster.js';
 import { journalDirectory } from '../../../src/main/store/paths.js';
 import type { Facts } from '../../../src/shared/plan/facts.js';
 import { changeCount } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
-import { readTopology } from '../../../src/shared/topology/index.js';
-import type { SshClientName, Topology } from '../../../src/shared/topology/types.js';
+import type { Topology } from '../../../src/shared/topology/types.js';
 import { withFirewalld, withSteadyLeader } from '../../support/shortcuts.js';
 import {
   applyTo,
-  bareHosts,
-  CONSUL,
   firstNodes,
-  onHost,
   operationsOn,
   passwordOfPw,
-  rangeDocument,
-  rangeText,
   rootScript,
   statusOf,
   traces,
   withoutSharedConnections,
 } from '../support/range.js';
-import { HOST, withSshd } from '../support/sshd.js';
 import { afterEarlierSteps } from '../support/steps.js';
+import { asRoot, documentOfPw, expectNoPasswordOnHosts, WRONG, withSudoUser } from './sudo-user.js';
 
 withFirewalld();
 withSteadyLeader();
 
 withoutSharedConnections();
+withSudoUser();
 
-const WRONG = 'wrong-sudo-password-4711';
 const VARIABLE = 'RAFTYARD_TEST_WRONG_SUDO';
 
-/** The range's document for the user who has to give a password, for SSH as for sudo. */
-async function documentOfPw(): Promise<Topology> {
-  const { topology, findings } = readTopology(rangeText({ user: 'pw' }));
-  if (topology === undefined) throw new Error(JSON.stringify(findings));
-  return firstNodes(topology, 2);
-}
-
-/** The same with a sudo password that is not right, on all hosts or on one of them. */
+/** The document with a sudo password that is not right, on all hosts or on one of them. */
 function wrongOn(topology: Topology, ...names: string[]): Topology {
   return {
     ...topology,
@@ -55,31 +40,6 @@ function wrongOn(topology: Topology, ...names: string[]): Topology {
     ),
   };
 }
-
-const through = (client: SshClientName, topology: Topology): Topology => ({
-  ...topology,
-  hosts: topology.hosts.map((host) => ({ ...host, ssh: { ...host.ssh, client } })),
-});
-
-const CLIENTS = ['builtin', 'openssh'] as const;
-
-const countOn = async (host: string, command: string): Promise<number> =>
-  Number(await rootScript(asRoot, host, `${command} || true`));
-const refusedSessions = (host: string) =>
-  countOn(host, `journalctl -q -t sshd -t sshd-session | grep -c 'no more sessions'`);
-const dockerHelpers = (host: string) => countOn(host, `grep -ls dial-stdi[o] /proc/[0-9]*/cmdline | wc -l`);
-
-/** Follows Docker's events, which are never read, during many requests and commands at once. */
-const keepBusy = (topology: Topology, host: string): Promise<void> =>
-  onHost(topology, host, async (connection) => {
-    const docker = await connection.docker();
-    const events = ((await docker.getEvents()) as Readable).on('error', () => undefined);
-    const asRootUser = async () => (await connection.exec(['id', '-u'], { root: true })).stdout;
-    const pings = Array.from({ length: 24 }, async () => String(await docker.ping()));
-    const answers = await Promise.all([...pings, ...Array.from({ length: 12 }, asRootUser)]);
-    expect(new Set(answers)).toEqual(new Set(['OK', '0\n']));
-    events.destroy();
-  });
 
 interface Run {
   readonly facts: Facts;
@@ -125,28 +85,14 @@ function visibleOutput(run: Run): string {
   return JSON.stringify([run.facts, run.plan, run.summary, run.events]) + failure + run.journal;
 }
 
-let asRoot: Topology;
 let topology: Topology;
 
-/** Allows only this command without a password: sudo would not consume the password line, and the engine would receive it as a request. */
-const DOCKER_IS_FREE = '/etc/sudoers.d/zz-raftyard-test';
-
-beforeAll(async () => {
+beforeAll(() => {
   process.env[VARIABLE] = WRONG;
-  asRoot = firstNodes(await rangeDocument(), 2);
-  topology = await documentOfPw();
-  await bareHosts(asRoot);
-  for (const { name } of asRoot.hosts)
-    await rootScript(
-      asRoot,
-      name,
-      `echo "pw ALL=(root) NOPASSWD: $(command -v docker)" > ${DOCKER_IS_FREE}; chmod 440 ${DOCKER_IS_FREE}; visudo -cq`,
-    );
+  topology = documentOfPw();
 });
-afterAll(async () => {
+afterAll(() => {
   delete process.env[VARIABLE];
-  for (const { name } of asRoot.hosts) await rootScript(asRoot, name, `rm -f ${DOCKER_IS_FREE}`);
-  await bareHosts(asRoot);
 });
 
 describe('a wrong sudo password', () => {
@@ -173,15 +119,6 @@ describe('a wrong sudo password', () => {
   });
 });
 
-it.each([
-  ['builtin', 1],
-  ['openssh', 2],
-] as const)('the %s client reaches Docker through sudo with MaxSessions %i', async (client, most) => {
-  const before = await refusedSessions(HOST);
-  await withSshd(asRoot, `MaxSessions ${most}`, () => keepBusy(through(client, topology), HOST));
-  expect(await refusedSessions(HOST)).toBeGreaterThan(before);
-});
-
 describe('the right sudo password', () => {
   beforeEach(afterEarlierSteps);
   let before: string[];
@@ -204,19 +141,6 @@ describe('the right sudo password', () => {
     );
   });
 
-  it.each(CLIENTS)('takes no more sessions than sshd allows, and leaves no helper: %s', async (client) => {
-    const target = { kind: 'document', topology: through(client, topology) } as const;
-    const run = `docker run -d --name app$n -l test=sessions --network none --entrypoint sleep ${CONSUL} 600`;
-    await rootScript(asRoot, 'docker01', `for n in $(seq 12); do docker inspect app$n || ${run}; done`);
-    const before = await refusedSessions('docker01');
-    const { signal } = new AbortController();
-    const { result } = await diagnoseCluster(operationsOn(target.topology), target, { signal });
-    expect(JSON.stringify(result)).not.toMatch(/SSH (connection|sessions)/);
-    await keepBusy(target.topology, 'docker01');
-    expect(await refusedSessions('docker01')).toBe(before);
-    await expect.poll(() => dockerHelpers('docker01'), { timeout: 30_000 }).toBe(0);
-  });
-
   it('is named by status if its variable is not set', async () => {
     delete process.env[VARIABLE];
     const reported = JSON.stringify(await statusOf(wrongOn(topology, 'docker01')));
@@ -224,25 +148,7 @@ describe('the right sudo password', () => {
     expect(reported).not.toContain('no permission');
   });
 
-  it('is in no file, no container and no log of the hosts', async () => {
-    const found = await Promise.all(
-      topology.hosts.map(({ name }) =>
-        rootScript(
-          asRoot,
-          name,
-          // From a file of patterns, so that the search does not find itself among the processes.
-          `set -e; patterns=$(mktemp -p /dev/shm); trap 'rm -f "$patterns"' EXIT
-           printf '%s\\n' '${passwordOfPw()}' '${WRONG}' > "$patterns"
-           { grep -rlFf "$patterns" /opt /run/raftyard* /tmp /var/log /home /root 2>/dev/null || true
-             docker inspect $(docker ps -aq) | grep -cFf "$patterns" || true
-             journalctl --no-pager -q | grep -cFf "$patterns" || true
-             cat /proc/[0-9]*/cmdline 2>/dev/null | tr '\\0' ' ' | grep -cFf "$patterns" || true
-             journalctl --no-pager -q | grep -qE 'sudo.* pw :.*COMMAND=' && echo 'sudo was logged'; }`,
-        ),
-      ),
-    );
-    expect(found).toEqual(topology.hosts.map(() => '0\n0\n0\nsudo was logged'));
-  });
+  it('is in no file, no container and no log of the hosts', () => expectNoPasswordOnHosts(topology));
 
   it('changes nothing the second time', async () => {
     const { plan, summary } = await applyTo(topology);
@@ -251,7 +157,6 @@ describe('the right sudo password', () => {
   });
 
   it('destroys the cluster and restores the hosts to their original state', async () => {
-    await rootScript(asRoot, 'docker01', 'docker ps -aq -f label=test=sessions | xargs -r docker rm -fv');
     const run = await runOf(topology, { kind: 'destroy', keepData: false });
     expect(run.summary?.failed).toEqual([]);
     expect(run.summary?.result).toBe('done');
