@@ -1,4 +1,4 @@
-/** Services in the document: registration by file and reload, watching, changing and removal. Script checks need consent. */
+/** Services in the document: registration by file and reload, watching, changing and removal. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -11,13 +11,12 @@ import { MANAGEMENT_TOKEN } from '../../../src/shared/desired/index.js';
 import { workPrefix } from '../../../src/shared/desired/lock-paths.js';
 import type { LiveEvent, LookupResult } from '../../../src/shared/live/index.js';
 import { NOT_SECURED, readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
-import type { Service, ServiceCheck, Topology } from '../../../src/shared/topology/types.js';
+import type { Topology } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../support/temporary.js';
 import { STOP_WEB, startWeb } from '../support/names.js';
 import {
   applyTo,
   bareHosts,
-  CONSUL,
   changesLeft,
   destroyAll,
   firstNodes,
@@ -34,41 +33,7 @@ import {
 } from '../support/range.js';
 import { asking, changesLeft as changesWith, kinds, secretsFor } from '../support/secured.js';
 import { afterEarlierSteps } from '../support/steps.js';
-
-const HOST = 'docker01';
-const NODE = 'node1';
-const CONTAINER = 'consul01';
-
-/** The timeout is long, so that only a stopped server makes a check critical, and not a busy machine. */
-const check = (of: ServiceCheck): ServiceCheck => ({ interval: '1s', timeout: '20s', ...of });
-const HTTP = check({ http: 'http://127.0.0.1:8081/health' });
-const service = (name: string, change: Partial<Service> = {}): Service => ({
-  name,
-  id: name,
-  tags: [],
-  meta: {},
-  checks: [],
-  ...change,
-});
-const WEB = service('web', { id: 'web-1', port: 8081, tags: ['v1'], meta: { version: '1' }, checks: [HTTP] });
-
-/** The document with these services on its first node. */
-function withServices(
-  topology: Topology,
-  services: readonly Service[],
-  change: Partial<Topology> = {},
-): Topology {
-  return {
-    ...topology,
-    ...change,
-    datacenters: topology.datacenters.map((datacenter) => ({
-      ...datacenter,
-      nodes: datacenter.nodes.map((node) =>
-        node.name === NODE && services.length > 0 ? { ...node, services } : node,
-      ),
-    })),
-  };
-}
+import { CONTAINER, check, HOST, HTTP, NODE, service, WEB, withServices } from './declared-services.js';
 
 const startedAt = (topology: Topology): Promise<string> =>
   rootScript(
@@ -235,72 +200,12 @@ describe('a service with an http check', () => {
   });
 });
 
-describe('checks that run commands', () => {
-  beforeEach(afterEarlierSteps);
-  const commands = [
-    service('job', { checks: [check({ script: ['/bin/sh', '-c', 'echo from the inside; exit 0'] })] }),
-    service('box', { checks: [check({ docker: 'box', command: ['/bin/sh', '-c', 'cat /mark'] })] }),
-  ];
-
-  it('are refused without consent', () => {
-    const { topology, findings } = readTopology(serialiseTopology(withServices(plain, commands)));
-    expect(topology).toBeUndefined();
-    expect(findings.filter(({ code }) => code === 'script-checks')).toHaveLength(2);
-  });
-
-  it('run with consent, inside Consul’s container and inside another one', async () => {
-    await rootScript(
-      plain,
-      HOST,
-      `docker run -d --stop-signal SIGKILL --name box --entrypoint /bin/sh ${CONSUL} -c 'echo a mark > /mark; while :; do sleep 1; done'`,
-    );
-    const topology = withServices(plain, commands, { scriptChecks: true });
-    const { plan, summary } = await applyTo(topology);
-    expect(summary.failed).toEqual([]);
-    // Allowing scripts and mounting the socket restart only this node; the plan asks to confirm the socket.
-    expect(kinds(plan.steps, 'container-replace').map(({ node }) => node)).toEqual([NODE]);
-    expect(plan.issues.map(({ code }) => code)).toContain('docker-socket');
-    const outputs = (name: string): Promise<string> =>
-      rootScript(plain, HOST, `curl -sf http://127.0.0.1:8500/v1/health/checks/${name}`);
-    await until('the script passes', 30_000, async () =>
-      (await outputs('job')).includes('"Status":"passing"'),
-    );
-    await until('the other passes', 30_000, async () =>
-      (await outputs('box')).includes('"Status":"passing"'),
-    );
-    expect(await outputs('job')).toContain('from the inside');
-    expect(await outputs('box')).toContain('a mark');
-    // Commands cannot be run through the HTTP API.
-    const refused = await rootScript(
-      plain,
-      HOST,
-      `curl -s -X PUT -d '{"Name":"evil","Check":{"Args":["/bin/true"],"Interval":"1s"}}' http://127.0.0.1:8500/v1/agent/service/register`,
-    );
-    expect(refused).toMatch(/[Ss]cripts are disabled/);
-    expect(await changesLeft(topology)).toBe(0);
-  });
-
-  it('no longer mount the socket once they are removed', async () => {
-    expect((await applyTo(plain)).summary.failed).toEqual([]);
-    expect(await rootScript(plain, HOST, `docker inspect -f '{{.Mounts}}' ${CONTAINER}`)).not.toContain(
-      'docker.sock',
-    );
-    expect((await statusOf(plain)).problems).toEqual([]);
-    expect(await changesLeft(plain)).toBe(0);
-    await rootScript(plain, HOST, 'docker rm -fv box');
-  });
-
-  it('leave nothing behind', async () => {
-    expect((await destroyAll(withServices(plain, [WEB]))).result).toBe('done');
-    expect(await traces(plain, HOST)).toBe(untouched);
-  });
-});
-
 describe('services of a cluster with ACLs', () => {
   beforeEach(afterEarlierSteps);
   let acl: Topology;
   let topology: Topology;
   let secrets: ClusterSecrets;
+  beforeAll(() => bareHosts(plain));
 
   it('are registered with the agent’s token', async () => {
     acl = { ...firstNodes(plain, 1), secure: { ...NOT_SECURED, acl: true } };
