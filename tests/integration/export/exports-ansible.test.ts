@@ -7,6 +7,7 @@ import { exportLogins } from '../../../src/main/features/export/logins.js';
 import { SshConfiguration } from '../../../src/main/host/ssh/route.js';
 import { desiredNodes } from '../../../src/shared/desired/index.js';
 import { exportedScript } from '../../../src/shared/desired/script.js';
+import { NOT_SECURED } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { withFirewalld } from '../../support/shortcuts.js';
 import { document, folder, sameAsApply, using, written } from '../support/exported.js';
@@ -146,4 +147,15 @@ describe('ansible', () => {
     expect(Object.values(ran.recap).map(({ changed }) => changed)).toEqual([0, 0, 0]);
     expect(await rootScript(topology, 'docker01', 'docker ps -aq')).toBe('');
   }, 200_000);
+
+  it('stops if it is given no gossip key, before a container is started', async () => {
+    const topology = await using(
+      firstNodes(await document({ secure: { ...NOT_SECURED, gossip: true, tls: true } }), 1),
+    );
+    const refused = await playbook(written(topology, 'ansible'));
+    expect(refused.code).not.toBe(0);
+    expect(refused.output).toContain('Set CONSUL_SECRETS_DIR');
+    for (const host of topology.hosts)
+      expect(await rootScript(topology, host.name, 'docker ps -aq')).toBe('');
+  }, 120_000);
 });

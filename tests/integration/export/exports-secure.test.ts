@@ -173,13 +173,4 @@ stat -c %a /opt/consul/.secret ${SECRET}; sha256sum < ${SECRET}`,
       if (format === 'compose') await startedByCompose(topology, name);
     }
   }, 180_000);
-
-  it('stop a playbook that is given no key, before a container is started', async () => {
-    const topology = await using(firstNodes(await document({ secure: SECURE }), 1));
-    const play = await playbook(written(topology, 'ansible'));
-    expect(play.code).not.toBe(0);
-    expect(play.output).toContain('Set CONSUL_SECRETS_DIR');
-    for (const host of topology.hosts)
-      expect(await rootScript(topology, host.name, 'docker ps -aq')).toBe('');
-  }, 120_000);
 });
