@@ -1,6 +1,6 @@
 /** An image that is pinned by its digest: pulled from a mirror, loaded from an archive, and loaded in part. */
 
-import { readdirSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync } from 'node:fs';
 import type { Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { readArchive } from '../../../src/main/host/index.js';
 import { changeCount } from '../../../src/shared/plan/index.js';
 import type { Plan } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
-import { serialiseTopology } from '../../../src/shared/topology/index.js';
+import { readTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import {
   applyTo,
@@ -53,9 +53,10 @@ beforeEach(afterEarlierTests);
 withMirror();
 beforeAll(async () => {
   expect((await applyTo(topology)).summary.result).toBe('done');
-  const [, digest] = (await inspected(AT, topology.image, '{{index .RepoDigests 0}}')).split('@');
-  pinned = { ...topology, image: `${topology.image}@${digest}` };
-  writeFileSync(file, serialiseTopology(pinned));
+  // This also records the consent that `fetch-image` needs for the password.
+  const result = await raftyard('pin', file, '--allow-secret-references');
+  expect(result.code, result.stderr).toBe(0);
+  pinned = { ...topology, image: readTopology(readFileSync(file, 'utf8')).topology?.image ?? '' };
   expect((await applyTo(pinned)).summary.result).toBe('done');
 });
 
