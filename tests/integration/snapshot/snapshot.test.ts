@@ -1,12 +1,8 @@
-/** Snapshots: saved from a running cluster, without a leader too, and restored into one whose agents are new; with ACLs and lost tokens. */
+/** Snapshots: saved from a running cluster, without a leader too, and restored; with ACLs and lost tokens. */
 
 import { join } from 'node:path';
-import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
-import { askDns } from '../../../src/main/consul/dns.js';
-import type { ClusterSecrets } from '../../../src/main/engine/index.js';
-import { saveSnapshot } from '../../../src/main/engine/snapshots/save.js';
+import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { downloadSnapshot, findSnapshots } from '../../../src/main/operations/snapshot/on-hosts.js';
-import { planRestore } from '../../../src/main/operations/snapshot/restore.js';
 import { memoryStore } from '../../../src/main/store/secrets/memory.js';
 import { recordOf } from '../../../src/main/store/snapshots/index.js';
 import { snapshotToken } from '../../../src/shared/capabilities/scheduled-snapshots/desired/acl.js';
@@ -14,7 +10,6 @@ import { MANAGEMENT_TOKEN, snapshotPaths } from '../../../src/shared/desired/ind
 import type { SavedSnapshot } from '../../../src/shared/snapshots/index.js';
 import { NOT_SECURED, serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
-import { restoreSnapshot } from '../../support/on-connections.js';
 import { temporaryFolder } from '../../support/temporary.js';
 import { putKey, readKey } from '../support/keys.js';
 import {
@@ -31,24 +26,7 @@ import {
 } from '../support/range.js';
 import { ALL, asking, changesLeft as changesWith, secretsFor } from '../support/secured.js';
 import { afterEarlierSteps } from '../support/steps.js';
-
-const home = temporaryFolder('raftyard-snapshots-');
-
-/** Keeps snapshots in a store of their own; the range is in the usual folder. */
-async function inStore<T>(work: () => Promise<T>): Promise<T> {
-  vi.stubEnv('RAFTYARD_HOME', home);
-  return await work().finally(() => vi.unstubAllEnvs());
-}
-
-const save = (topology: Topology, secrets?: ClusterSecrets, stale = false): Promise<SavedSnapshot> =>
-  inStore(() => saveSnapshot(topology, { stale }, sharedContext(topology), secrets));
-
-const restore = (topology: Topology, { path }: SavedSnapshot, secrets?: ClusterSecrets) =>
-  inStore(async () => {
-    const context = sharedContext(topology);
-    const planned = await planRestore(topology, path, undefined, context, secrets);
-    return await restoreSnapshot(topology, planned, context, secrets, { onPart: () => undefined });
-  });
+import { inStore, restore, save } from './own-store.js';
 
 describe('a cluster without ACLs', () => {
   beforeEach(afterEarlierSteps);
@@ -86,25 +64,6 @@ describe('a cluster without ACLs', () => {
     expect(await onFirst('docker exec consul01 consul kv get app/color')).toBe('blue');
     expect(await restore(topology, before)).toMatchObject({ found: { keys: 2 } });
   }, 120_000);
-
-  it('is restored onto all-new machines, and returns once DNS has the running services', async () => {
-    await bareHosts(topology);
-    expect((await applyTo(topology)).summary.result).toBe('done');
-    // The snapshot lacks this service. It has no check, so `status` cannot see that the catalog has lost it.
-    await onFirst('docker exec consul01 consul services register -name fresh -address 192.0.2.7 -port 80');
-    const { before, found, pending } = await restore(topology, saved);
-    expect({ ...found, pending }).toEqual({ keys: 1, services: ['consul', 'fresh'], pending: undefined });
-    await asking(topology, 'docker01', null, async (api, connection) => {
-      const { dns } = await api.self();
-      const resolve = async (service: string) =>
-        (await askDns(connection, dns, `${service}.service.consul`, 'A')).answers.map(({ data }) => data);
-      expect(await resolve('fresh')).toEqual(['192.0.2.7']);
-      expect(await resolve('consul')).toHaveLength(3);
-      const ids = (nodes: readonly { readonly id: string }[]) => nodes.map(({ id }) => id).sort();
-      expect(ids(await api.catalogNodes())).toEqual(ids(before.nodes));
-    });
-    expect((await statusOf(topology)).problems).toEqual([]);
-  }, 420_000);
 
   it('is saved by its hosts every day, until it is destroyed', async () => {
     const { unit, folder } = snapshotPaths(topology.id, topology.workdir);
