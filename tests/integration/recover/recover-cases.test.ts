@@ -14,6 +14,7 @@ import {
   applyTo,
   bareHosts,
   CONSUL,
+  changesLeft,
   firstNodes,
   planFor,
   raftyard,
@@ -28,7 +29,7 @@ import {
 } from '../support/range.js';
 import { ALL } from '../support/secured.js';
 import { afterEarlierSteps } from '../support/steps.js';
-import { killRecovery, LOSE_DISK, LOST, machineOf, STATE } from './lost-servers.js';
+import { killRecovery, LOSE_DISK, LOST, machineOf, STATE, threeServers } from './lost-servers.js';
 
 it('finishes a recovery that was killed while the only remaining server was stopped, and again after its start', async () => {
   const { plain, file } = new ClusterLife(firstNodes(await rangeDocument(), 2));
@@ -154,6 +155,53 @@ it('continues with the returned servers once the survivor of a recovery has lost
   await life.valueKept();
   await life.nothingLeft();
 }, 600_000);
+
+describe('three servers, of which two are gone', () => {
+  const { file, topology, kept, loseQuorum } = threeServers();
+
+  it('keep the writes of a majority that returns after a recovery was killed', async () => {
+    await loseQuorum();
+    await killRecovery('raft-peers', file, '--gone', 'node2', 'node3');
+    await Promise.all(LOST.map((name) => machineOf(name).start()));
+    await until('the majority accepts a write', 90_000, async () =>
+      (await rootScript(topology(), 'docker02', 'docker exec consul02 consul kv put meanwhile yes')).includes(
+        'Success',
+      ),
+    );
+    for (const [command = '', ...more] of [
+      ['status'],
+      ['apply', '--yes'],
+      ['restart', 'node1', '--yes'],
+      ['doctor', '--fix', '--yes'],
+      ['recover', '--yes', '--gone', 'node2', 'node3'],
+    ]) {
+      const { code, stdout, stderr } = await raftyard(command, file, ...more);
+      expect(code, stdout + stderr).not.toBe(0);
+      expect(stdout + stderr).toMatch(/Abandon the recovery .*--abandon/);
+      expect(stdout + stderr).not.toContain('old data');
+    }
+    expect(await rootScript(topology(), 'docker01', STATE)).toBe('exited no');
+    await run(0, 'recover', file, '--abandon', '--yes');
+    await run(0, 'status', file);
+    expect(await rootScript(topology(), 'docker01', STATE)).toBe('running always');
+    expect(await rootScript(topology(), 'docker01', 'docker exec consul01 consul kv get meanwhile')).toBe(
+      'yes',
+    );
+    expect(await changesLeft(topology())).toBe(0);
+  }, 400_000);
+
+  it('recover without extra confirmation when two have lost their disks', async () => {
+    await Promise.all(LOST.map((name) => rootScript(topology(), name, LOSE_DISK)));
+    await until('the quorum is lost', 60_000, async () =>
+      (await statusOf(topology())).problems.some((problem) => problem.includes('has lost quorum')),
+    );
+    const recovered = await raftyard('recover', file, '--yes');
+    expect(recovered.code, recovered.stderr).toBe(0);
+    expect((await applyTo(topology())).summary).toMatchObject({ result: 'done', failed: [] });
+    expect((await statusOf(topology())).problems).toEqual([]);
+    expect(await kept()).toBe('yes');
+  });
+});
 
 describe('five servers, of which three are gone', () => {
   beforeEach(afterEarlierSteps);
