@@ -21,7 +21,6 @@ import {
   statusOf,
   until,
 } from '../support/range.js';
-import { asking } from '../support/secured.js';
 import { afterEarlierSteps } from '../support/steps.js';
 
 export const LOST = ['docker02', 'docker03'];
@@ -76,12 +75,6 @@ export function threeServers() {
   });
 
   async function loseQuorum(): Promise<void> {
-    // An agent that tries to sync without a leader holds /v1/agent/self for 7 s, and a recovery waits only 5 s for it.
-    await until('the survivor has synced its node', 60_000, () =>
-      asking(topology, 'docker01', null, async (api) =>
-        (await api.catalogNodes()).some(({ name, syncedByAgent }) => name === 'node1' && syncedByAgent),
-      ),
-    );
     await Promise.all(LOST.map((name) => machineOf(name).kill()));
     await until('the quorum is lost', 30_000, async () =>
       (await statusOf(topology)).problems.some((problem) => problem.includes('Missing: node2, node3')),

@@ -145,9 +145,11 @@ describe('a data directory', () => {
 
 describe('inspecting an agent', () => {
   /** A real agent's responses, with a leader only after some number of requests. */
-  function agent(ledFrom: number, failsAt?: number) {
+  function agent(ledFrom: number, failsAt?: number, selfMs = 0) {
     let asked = 0;
     const http = async (request: HttpRequest) => {
+      if (request.path.startsWith('/v1/agent/self') && selfMs > (request.timeoutMs ?? selfMs))
+        throw new RaftyardError('consul-api', 'port 8500 did not respond');
       if (!request.path.startsWith('/v1/status/leader')) return answer('1.21.4', 'plain', request);
       asked += 1;
       if (asked === failsAt) throw new RaftyardError('consul-api', 'port 8500 did not respond');
@@ -162,6 +164,10 @@ describe('inspecting an agent', () => {
 
   it('waits for the end of an election', async () => {
     expect((await agent(4)).agent?.leader).toBe('10.0.0.1:8300');
+  });
+
+  it('waits for an agent that holds its answer while it tries to sync without a leader', async () => {
+    expect((await agent(2, undefined, 7400)).agent?.server).toBe(true);
   });
 
   it('goes on waiting after a failed read, unless the agent has never answered', async () => {

@@ -24,7 +24,8 @@ import { readConfiguration, readLeader } from '../../probes/raft.js';
 import { readRaftStatus } from './raft-status.js';
 import { orUnread, rejectFiltered, retryingRateLimits } from './reads.js';
 
-const TIMEOUT_MS = 5_000;
+/** While an agent tries to sync without a leader, it holds the answer about itself for over 7 s. */
+const TIMEOUT_MS = 9_000;
 /** Time to wait for an election, during which the cluster has no leader. */
 const ELECTION_MS = 10_000;
 const PAUSE_MS = 250;
