@@ -17,7 +17,7 @@ const WINDOW_LANES = hasDisplay() ? 1 : LANES;
 
 /** Vitest starts with the largest files. These are small but take over a minute, and would leave one lane running alone at the end. */
 const LONG =
-  /\/(a11y|adoption|adoption-container|busy-host|default-cluster|drill|exports-ansible|whole-cluster|firewall|front-door|install|keyring|lab|leaderless|leaving|lost-data|lost-laptop|lying-host|migration|plan-reads|plan-safety|production-cluster|recover|recover-cases|recreate-interrupted|rented|replace-all|replace-all-client|secure-wan|split-servers|team|three-ways|tokens|try|twin|upgrade)\.test\.ts$/;
+  /\/(a11y|adoption|adoption-container|adoption-container-failures|application-access|busy-host|default-cluster|drill|exports-ansible|whole-cluster|firewall|front-door|install|keyring|lab|leaderless|leaving|lost-data|lost-laptop|lying-host|migration|names-and-roles|operator-commands|pinned-image|plan-reads|plan-safety|production-cluster|recover|recover-cases|recreate-interrupted|rented|replace-all|replace-all-client|secure-wan|server-files|snapshot-new-machines|split-servers|sudo-sessions|team|three-ways|tokens|try|twin|unfinished-work|upgrade)\.test\.ts$/;
 
 /** These files start further hosts, and keep them under constant lookups. Side by side they would slow each other down. */
 const APART: Readonly<Record<string, number>> = { 'lifecycle.test.ts': -1, 'resolver.test.ts': 2.5 };
