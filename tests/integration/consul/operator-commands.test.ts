@@ -10,13 +10,14 @@ import { rangeDocument, rootScript, until } from '../support/range.js';
 import { ALL, withEast } from '../support/secured.js';
 import { consulArgs, deployCluster, life, onFirst, read, single, start, write } from './operated-cluster.js';
 
+const local = (name: string, content: string | Buffer): string => {
+  writeFileSync(join(life.folder, name), content);
+  return join(life.folder, name);
+};
+
 describe('one secured server', { timeout: 300_000 }, () => {
   deployCluster(() => single(ALL));
 
-  const local = (name: string, content: string | Buffer): string => {
-    writeFileSync(join(life.folder, name), content);
-    return join(life.folder, name);
-  };
   const inTmp = (): Promise<string> => onFirst('docker exec $(docker ps -q) ls -A /tmp');
 
   it('reads a local file, and leaves no copy in the container', async () => {
@@ -26,22 +27,29 @@ describe('one secured server', { timeout: 300_000 }, () => {
     expect(await inTmp()).not.toContain('raftyard');
   });
 
-  it('reads local configuration entries, rules, services and snapshots', async () => {
+  it('reads local configuration entries, rules and snapshots', async () => {
     await write('config', 'write', local('web.hcl', 'Kind = "service-defaults"\nName = "web"'));
     expect((await read('config', 'list', '-kind', 'service-defaults')).stdout).toContain('web');
     const rules = local('rules.hcl', 'operator = "read"');
     expect(await write('acl', 'policy', 'create', '-name', 'own', '-rules', `@${rules}`)).toContain(
       'operator',
     );
-    const service = local('api.json', '{"service": {"name": "api"}}');
-    expect(await write('services', 'register', service)).toContain('Registered service: api');
-    await write('services', 'deregister', service);
     const snapshot = join(life.folder, 'inspected.snap');
     await run(0, 'snapshot', 'save', life.file, '--out', snapshot, ...life.unlock);
     expect((await read('snapshot', 'inspect', snapshot)).stdout).toMatch(/Index\s+\d+/);
     expect((await read('validate', rules)).code).toBe(1);
     expect(await write('connect', 'ca', 'get-config')).toContain('Provider');
     expect(await inTmp()).not.toContain('raftyard');
+  });
+
+  it('refuses what would leave the agent with a revoked token', async () => {
+    for (const args of [
+      ['services', 'register', '-name', 'api'],
+      ['maint', '-enable'],
+    ])
+      expect(await run(64, ...consulArgs(['--write'], args))).toContain('token that ends with the command');
+    expect((await read('catalog', 'services')).stdout).toBe('consul\n');
+    await write('maint', '-disable');
   });
 });
 
@@ -53,6 +61,12 @@ describe('one server without ACLs', { timeout: 300_000 }, () => {
     expect((await read('kv', 'get', 'a')).code).toBe(1);
     await write('kv', 'put', 'a', 'b');
     expect((await read('kv', 'get', 'a')).stdout).toBe('b\n');
+  });
+
+  it('registers a service from a local file', async () => {
+    const service = local('api.json', '{"service": {"name": "api"}}');
+    expect(await write('services', 'register', service)).toContain('Registered service: api');
+    await write('services', 'deregister', service);
   });
 });
 

@@ -147,8 +147,16 @@ function policiesFor(topology: Topology, { role, datacenter }: NodeLocation): re
  */
 export function define(topology: Topology, request: ConsulRequest): Operation<FoundAgent, number> {
   const { write, files } = request;
-  const { name, readOnly, readsInput, needsInput } = request.call;
+  const { name, readOnly, readsInput, needsInput, leavesToken } = request.call;
   const command = `consul ${name === '' ? '…' : name}`;
+  if (leavesToken && topology.secure.acl)
+    throw new RaftyardError(
+      'usage',
+      msg`after ${command}, the agent would need a token that ends with the command`,
+      {
+        hint: msg`Define services in the document, and use raftyard maintenance for maintenance mode.`,
+      },
+    );
   // Applies with ACLs too: the document may enable them before the cluster enforces them.
   if (!write && !readOnly)
     throw new RaftyardError('usage', msg`${command} is not a read-only command`, {

@@ -83,6 +83,8 @@ export interface ConsulCall {
   readonly readsInput: boolean;
   /** Whether its arguments ask for standard input. */
   readonly needsInput: boolean;
+  /** Whether the agent keeps the command's token, to update the catalog later. */
+  readonly leavesToken: boolean;
 }
 
 /** Returns whether all arguments are flags; `switches` are those without a value. */
@@ -135,5 +137,7 @@ export function consulCall(args: readonly string[]): ConsulCall {
   const needsInput =
     (name === 'resource apply' && rest.length === 0) ||
     rest.some((one) => /(^|=)-$|\/dev\/stdin|^--?pass-stdin/.test(one));
-  return { name, readOnly, needsInput, readsInput: needsInput || !COMMANDS.has(name) };
+  const startsMaintenance = name === 'maint' && rest.some((one) => /^--?enable(=|$)/.test(one));
+  const leavesToken = !readOnly && (name === 'services register' || startsMaintenance);
+  return { name, readOnly, needsInput, leavesToken, readsInput: needsInput || !COMMANDS.has(name) };
 }

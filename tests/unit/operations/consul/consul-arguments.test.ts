@@ -37,6 +37,17 @@ describe('consulCall', () => {
     expect(call(line).readOnly).toBe(false);
   });
 
+  it('knows the commands whose token the agent keeps', () => {
+    const keeping = ['services register web.json', 'maint -service=web -enable', 'maint --enable=true'];
+    const others = [
+      'services register -h',
+      'services deregister -id web',
+      'maint -disable',
+      'kv put -enable',
+    ];
+    expect([...keeping, ...others].filter((line) => call(line).leavesToken)).toEqual(keeping);
+  });
+
   it('does not split one argument into two words', () => {
     expect(consulCall(['kv get', 'a'])).toMatchObject({ name: '', readOnly: false });
   });
