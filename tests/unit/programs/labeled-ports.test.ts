@@ -294,6 +294,20 @@ describe.each(POSIX_SHELLS)('under %s, the labeled ports', (shell) => {
     },
   );
 
+  it('close an unlabeled container’s port although a request meets Docker’s restart, and hangs', async () => {
+    const { host, run, ranges, watch } = hostWith(shell, 'any:40000-40009/tcp ask:0123456789ab', {
+      docker: `if [ -e /run/restarts ]; then : >/run/down; sleep 8 >/dev/null; : >/run/started; fi; ${DOCKER}`,
+      systemctl: '[ ! -e /run/down ]',
+    });
+    await run();
+    expect(ranges()).toBe('40000/tcp 40004-40009/tcp');
+    await watch(
+      `1) : >/run/restarts; send 'ports 5432/tcp any:40000-40009/tcp ask:0123456789ab end'
+        await 'grep -q stopped ${STATE} && grep -q "^ct state new tcp dport 40000-40009" /run/nft'; exit 1 ;;`,
+    );
+    expect([ranges(), host.read('/run/started')]).toEqual(['40000-40009/tcp', undefined]);
+  });
+
   it('spare an unlabeled container, and IPv4 for programs, in a new range before Docker has answered', async () => {
     const { host, run, ranges, watch } = hostWith(shell, '', { docker: 'cp /run/nft /run/early; exit 1' });
     await run();

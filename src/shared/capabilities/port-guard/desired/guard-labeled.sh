@@ -92,14 +92,18 @@ former_words() { printf '%s\n' "$former" | grep -oE "($1):[^ ]*"; }
 
 ## Prints the ports of the unlabeled containers for which Docker chooses. They change at a reboot, after which no registrar may run.
 ## If Docker is slow, or its containers outlive it, the last answer stands.
+## systemd holds a request that meets a restart of Docker until the containers run, so the first attempts are short.
 ports_of_unlabeled() {
-  if is_stopped; then
-    echo stopped
-    if grep -qs '"live-restore" *: *true' /etc/docker/daemon.json; then former_words 'new|open'; else former_words new; fi
-    return
-  fi
-  case $wanted in *ask:*) ;; *) return 0 ;; esac
-  published=$(timeout 20 docker -H unix:///var/run/docker.sock ps --format '{{.ID}} {{.Ports}}') || { former_words 'new|open'; return; }
+  for seconds in 1 2 4 13 ''; do
+    if is_stopped; then
+      echo stopped
+      if grep -qs '"live-restore" *: *true' /etc/docker/daemon.json; then former_words 'new|open'; else former_words new; fi
+      return
+    fi
+    case $wanted in *ask:*) ;; *) return 0 ;; esac
+    [ -n "$seconds" ] || { former_words 'new|open'; return; }
+    published=$(timeout "$seconds" docker -H unix:///var/run/docker.sock ps --format '{{.ID}} {{.Ports}}') && break
+  done
   printf '%s\n' "$wanted" | grep -o 'new:[^ ]*'
   printf '%s\n' "$published" | awk -v list=" $wanted " 'index(list, " ask:" $1 " ") {
     for (i = 2; i <= NF; i++) if (sub(/->[0-9-]*/, "", $i) && sub(/.*:/, "", $i) && sub(/,?$/, "", $i) && $i ~ /^[0-9-]+.(tcp|udp)$/) print "open:" $i
