@@ -117,10 +117,14 @@ export async function runSteps(steps: readonly Step[], options: SchedulerOptions
         ended.push(other);
       }
     }
-    for (const other of ended.flatMap(({ needing, following }) => [...needing, ...following])) {
-      other.awaited -= 1;
-      release(other);
-    }
+    // A cancelled step keeps its place in the order: those after it still wait for those before it.
+    const passed = [first];
+    for (const { needing, following } of passed)
+      for (const other of [...needing, ...following]) {
+        other.awaited -= 1;
+        if (other.state === 'cancelled' && other.awaited === 0) passed.push(other);
+        else release(other);
+      }
   };
 
   const start = async (entry: Entry, slots: 0 | 1): Promise<void> => {

@@ -24,6 +24,23 @@ const states = (outcomes: { step: Step; state: string }[]): Record<string, strin
   Object.fromEntries(outcomes.map((outcome) => [outcome.step.id, outcome.state]));
 
 describe('runSteps', () => {
+  it('keeps the order of two steps if the one between them is cancelled', async () => {
+    const log: string[] = [];
+    const steps = [step('a'), step('broken'), step('b', ['broken'], ['a']), step('c', [], ['b'])];
+    const outcomes = await runSteps(steps, {
+      signal: new AbortController().signal,
+      emit: () => undefined,
+      run: async ({ id }) => {
+        if (id === 'broken') throw new Error('no image');
+        if (id === 'a') await new Promise((resolve) => setTimeout(resolve, 5));
+        log.push(id);
+        return 'done';
+      },
+    });
+    expect(log).toEqual(['a', 'c']);
+    expect(states(outcomes)).toEqual({ a: 'done', broken: 'failed', b: 'cancelled', c: 'done' });
+  });
+
   it('runs independent steps together and dependent ones in order', async () => {
     const log: string[] = [];
     let open = 0;
