@@ -27,6 +27,8 @@ import { addWatchdog } from './watchdog.js';
 /** How many clients of a datacenter resolve a name in a large cluster, besides its servers. */
 const SAMPLED_CLIENTS = 3;
 
+const RESTARTS = ['engine-dns', 'engine-dns-undo'];
+
 const needOf = ({ names }: NodeWork): Partial<DnsNeed> => names?.need ?? {};
 
 /** Returns whether a host has no agent that a restart of Docker would interrupt. */
@@ -79,7 +81,7 @@ const after = (gate: Order, { node }: NodeWork, restart: string): Order =>
 /** Returns the plan's last restart of Docker so far that interrupts containers, if there is one. It follows the others. */
 const lastRestartIn = ({ steps }: PlanBuilder): string[] =>
   steps
-    .flatMap(({ id, action, risk }) => (action.kind === 'engine-dns' && risk !== 'low' ? id : []))
+    .flatMap(({ id, action, risk }) => (RESTARTS.includes(action.kind) && risk !== 'low' ? id : []))
     .slice(-1);
 
 /** Adds the DNS steps that precede the agents' own. @returns the steps that must succeed before an agent is stopped */
