@@ -94,7 +94,7 @@ former_words() { printf '%s\n' "$former" | grep -oE "($1):[^ ]*"; }
 ## If Docker is slow, or its containers outlive it, the last answer stands.
 ## systemd holds a request that meets a restart of Docker until the containers run, so the first attempts are short.
 ports_of_unlabeled() {
-  for seconds in 1 2 4 13 ''; do
+  for seconds in 1 2 4 20 ''; do
     if is_stopped; then
       echo stopped
       if grep -qs '"live-restore" *: *true' /etc/docker/daemon.json; then former_words 'new|open'; else former_words new; fi
