@@ -402,7 +402,7 @@ describe.each(POSIX_SHELLS)('under %s, the labeled ports', (shell) => {
     await run();
     await watch(
       `1) await 'grep -q "^flush" /run/held'; send 'first ports 6001/tcp end'; send 'first ports any:7000-7009/tcp routes open:7001/tcp end'
-        await 'grep -q "7009.*172.16" /run/held'; cp /run/held /run/early
+        await 'grep -q "early_input [^;]*7009.*172.16" /run/held'; cp /run/held /run/early
         send 'ports 5432/tcp 6001/tcp end'; await 'tail -n 2 /run/held | grep -q "5432, 6001.*early_forward"'; exit 1 ;;`,
     );
     const lastLine = (path: string): string => host.read(path)?.trim().split('\n').at(-1) ?? '';
