@@ -126,15 +126,18 @@ export function changeOf(before: Claims, now: Claims): { first: string[]; onlyGa
   const keepsAll = now.lasting.length - gained.length === known.size;
   const addresses = new Set(gained.flatMap((word) => addressIn(word) ?? []));
   const hasNewRoutes = addresses.size > 0 || gained.includes(ROUTES_WORD);
+  const isNewChoice = (word: string): boolean =>
+    closedBy(word) !== undefined && !before.passing.includes(word);
+  const otherPassing = now.passing.filter((word) => !isNewChoice(word));
   return {
     first: [
       ...shortened(gained.filter((word) => addressIn(word) === undefined)),
-      ...(gained.some(isRangeWord) ? now.passing : []),
+      ...(gained.some(isRangeWord) ? now.passing : now.passing.filter(isNewChoice)),
       ...(hasNewRoutes
         ? [ROUTES_WORD, ...now.lasting.filter((word) => addresses.has(addressIn(word) ?? ''))]
         : []),
     ],
-    onlyGains: keepsAll && now.passing.join() === before.passing.join(),
+    onlyGains: keepsAll && otherPassing.join() === before.passing.join(),
   };
 }
 

@@ -263,6 +263,18 @@ describe.skipIf(process.platform === 'win32')('the guard', () => {
     );
   });
 
+  it('gets the port that Docker has chosen ahead of the list, and the list at once when its container stops', async () => {
+    const { see, after } = await withList();
+    const [one, next] = [choosing(site(40_000)), choosing(site(40_002))];
+    see(choosing(stopped(one)));
+    expect([see(one), see(next), after(1000)]).toEqual([
+      'first ports now:40000/tcp end\n',
+      'first ports now:40002/tcp end\n',
+      `ports 5432/tcp ${ANY} now:40000/tcp now:40002/tcp end\n`,
+    ]);
+    expect(see(choosing(stopped(one)))).toBe(`ports 5432/tcp ${ANY} now:40002/tcp end\n`);
+  });
+
   it('gets a new line after one that did not fit', () => {
     const { path, startGuard } = onHost();
     const [read, pipe] = [startGuard(), new GuardPipe()];
