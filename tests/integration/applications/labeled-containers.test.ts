@@ -472,6 +472,13 @@ docker update --restart always ${registrar()}; docker start ${registrar()}`);
         );
         const port = Number((await onHome('docker port drifting 81/tcp')).replace(/.*:/s, ''));
         const former = fromOutside(port);
+        // An attempt during the reboot leaves a conntrack entry without translation. The next one from that source port would reach the unlabeled container's proxy.
+        await until(
+          'the kernel forgets the unanswered attempts',
+          180_000,
+          async () =>
+            (await onHome(`grep -c 'SYN_SENT.* dport=${port} ' /proc/net/nf_conntrack || true`)) === '0',
+        );
         await onHome(serving('chosen', '-l SERVICE_NAME=chosen -p 80'));
         await untilClosed(`${Number((await chosenFor('chosen'))[0]?.replace(/.*\//, ''))}/tcp`);
         const run = (script: string) => stranger.run(script);
