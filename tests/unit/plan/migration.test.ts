@@ -133,24 +133,28 @@ describe('a migration of all servers', () => {
     expect(restarts.flatMap((step) => (runsAfter(plan, leave, step) ? step.host : []))).toEqual(['docker04']);
   });
 
-  it.each([
+  it.each<[string, Node[], Node[]?]>([
     ['new servers', [...three('node', 1), node('node4', 4), node('node5', 5)]],
     ['a new client', [...three('node', 1), node('client', 4, 'client')]],
     ['a move', [node('node1', 1), node('node2', 2), node('node3', 4)]],
-  ])('restarts Docker on one busy host at a time, beside %s', (_, nodes) => {
-    const before = { ...cluster(...three('node', 1)), dns: DNS };
+    [
+      'a new and a removed client',
+      [...three('node', 1), node('new', 4, 'client')],
+      [node('old', 5, 'client')],
+    ],
+  ])('restarts Docker on one busy host at a time, beside %s', (_, nodes, removed = []) => {
+    const earlier = cluster(...three('node', 1), ...removed);
+    const before = { ...earlier, dns: DNS };
     const listeners = [{ port: 53, address: '172.17.0.1', process: 'consul', protocol: 'udp' }] as const;
-    const withDns = appliedWithDns(before, seen(before), planApply(before, seen(before)));
     const dns = { ...LOOK, running: [{ name: 'app', returns: true }] };
+    const withDns = appliedWithDns(before, seen(before, dns), planApply(before, seen(before)));
     for (const hasHandover of [true, false]) {
-      const facts = onEach(
-        deployed(hasHandover ? before : cluster(...three('node', 1))),
-        ({ agent, ...found }) => ({
-          ...found,
-          dns,
-          ...(agent && { ...(hasHandover && { ...withDns[found.host], listeners }), agent }),
-        }),
-      );
+      const hasDns = (host: string): boolean => hasHandover || removed.some((one) => one.host === host);
+      const facts = onEach(deployed(hasHandover ? before : earlier), ({ agent, ...found }) => ({
+        ...found,
+        dns,
+        ...(agent && { ...(hasDns(found.host) && { ...withDns[found.host], listeners }), agent }),
+      }));
       const plan = planApply({ ...cluster(...nodes), dns: { ...DNS, resolver: true } }, facts);
       const restarts = stepsOfKind(plan, 'engine-dns');
       expect(restarts).toHaveLength(nodes.length);

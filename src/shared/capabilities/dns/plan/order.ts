@@ -78,16 +78,14 @@ function addContainersDns(
 const after = (gate: Order, { node }: NodeWork, restart: string): Order =>
   node.role === 'server' ? { needs: [restart] } : { ...gate, startAfter: [restart] };
 
-/** Returns the plan's last restart of Docker so far that interrupts containers, if there is one. It follows the others. */
-const lastRestartIn = ({ steps }: PlanBuilder): string[] =>
-  steps
-    .flatMap(({ id, action, risk }) => (RESTARTS.includes(action.kind) && risk !== 'low' ? id : []))
-    .slice(-1);
+/** Returns the plan's restarts of Docker so far that interrupt containers. */
+const restartsIn = ({ steps }: PlanBuilder): string[] =>
+  steps.flatMap(({ id, action, risk }) => (RESTARTS.includes(action.kind) && risk !== 'low' ? id : []));
 
 /** Adds the DNS steps that precede the agents' own. @returns the steps that must succeed before an agent is stopped */
 export function addEarlySteps(builder: PlanBuilder, draft: Draft): readonly string[] {
   const handovers: string[] = [];
-  let gate: Order = { needs: draft.saved, startAfter: lastRestartIn(builder) };
+  let gate: Order = { needs: draft.saved, startAfter: restartsIn(builder) };
   for (const work of inRestartOrder(nodeWorkOf(draft))) {
     const lane = builder.lane(work.node);
     if (needOf(work).resolverUndo === 'for-agent' && work.need === 'run') addResolverRemoval(lane, true);
@@ -175,7 +173,7 @@ function addProofs(builder: PlanBuilder, draft: Draft, works: readonly NodeWork[
 
 /** Adds the DNS steps that wait for the servers of their datacenter. An unavailable client does not block other hosts. */
 export function addLateSteps(builder: PlanBuilder, draft: Draft): void {
-  const early = lastRestartIn(builder);
+  const early = restartsIn(builder);
   for (const { name, works } of draft.datacenters) {
     if (works.some(({ held }) => held !== undefined)) continue;
     const needs = builder.steps.flatMap(({ id, action }) =>
