@@ -118,7 +118,7 @@ export interface Claims {
 /**
  * Compares two lists.
  * @returns `first`: the words that close what is new. A range or an address comes with the words that spare some of its ports.
- * `onlyGains`: whether the earlier list and these words close the same as the new list
+ * `onlyGains`: whether the earlier list and these words close the same as the new list. Only a list makes the guard look for programs in a new range
  */
 export function changeOf(before: Claims, now: Claims): { first: string[]; onlyGains: boolean } {
   const known = new Set(before.lasting);
@@ -126,18 +126,19 @@ export function changeOf(before: Claims, now: Claims): { first: string[]; onlyGa
   const keepsAll = now.lasting.length - gained.length === known.size;
   const addresses = new Set(gained.flatMap((word) => addressIn(word) ?? []));
   const hasNewRoutes = addresses.size > 0 || gained.includes(ROUTES_WORD);
+  const hasNewRange = gained.some(isRangeWord);
   const isNewChoice = (word: string): boolean =>
     closedBy(word) !== undefined && !before.passing.includes(word);
   const otherPassing = now.passing.filter((word) => !isNewChoice(word));
   return {
     first: [
       ...shortened(gained.filter((word) => addressIn(word) === undefined)),
-      ...(gained.some(isRangeWord) ? now.passing : now.passing.filter(isNewChoice)),
+      ...(hasNewRange ? now.passing : now.passing.filter(isNewChoice)),
       ...(hasNewRoutes
         ? [ROUTES_WORD, ...now.lasting.filter((word) => addresses.has(addressIn(word) ?? ''))]
         : []),
     ],
-    onlyGains: keepsAll && otherPassing.join() === before.passing.join(),
+    onlyGains: keepsAll && !hasNewRange && otherPassing.join() === before.passing.join(),
   };
 }
 

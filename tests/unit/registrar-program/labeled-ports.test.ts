@@ -263,10 +263,10 @@ describe.skipIf(process.platform === 'win32')('the guard', () => {
     );
   });
 
-  it('gets the port that Docker has chosen ahead of the list, and the list at once when its container stops', async () => {
+  it('gets the port that Docker has chosen ahead of the list, and the list at once for a new range or a stopped container', async () => {
     const { see, after } = await withList();
     const [one, next] = [choosing(site(40_000)), choosing(site(40_002))];
-    see(choosing(stopped(one)));
+    expect(see(choosing(stopped(one)))).toBe(`first ports ${ANY} end\nports 5432/tcp ${ANY} end\n`);
     expect([see(one), see(next), after(1000)]).toEqual([
       'first ports now:40000/tcp end\n',
       'first ports now:40002/tcp end\n',
