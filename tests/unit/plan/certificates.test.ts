@@ -107,6 +107,30 @@ describe('certificates in a plan', () => {
     expect(reported.map(({ what }) => english(what))).toContain(`node1: its certificate expired at ${ENDS}`);
   });
 
+  it.each([
+    ['are stopped', { running: false }],
+    ['refuse to start after eight days', { offForS: 8 * 24 * 3600 }],
+  ])('restart a client that waits for its own, once servers that %s are back', (_, state) => {
+    const restartsWith = (clientAnswers: boolean) => {
+      const made = plan(
+        cluster(({ agent, ...host }, server) => {
+          if (server) return { ...host, containers: host.containers.map((one) => ({ ...one, ...state })) };
+          return clientAnswers && agent ? { ...host, agent: { ...agent, leader: '' } } : host;
+        }),
+      );
+      const [quorum] = stepsOfKind(made, 'quorum');
+      return stepsOfKind(made, 'container-restart').map((step) => ({
+        host: step.host,
+        action: step.action,
+        followsQuorum: [...before(made, step)].includes(quorum?.id ?? ''),
+      }));
+    };
+    expect(restartsWith(false)).toMatchObject([
+      { host: 'docker04', action: { unlessBack: true }, followsQuorum: true },
+    ]);
+    expect(restartsWith(true)).toEqual([]);
+  });
+
   it('restart a client only once its file has the token of a reset', () => {
     const facts = cluster((host, server) => {
       const outdated = withFiles(host, '/secret.json', 'old');

@@ -72,17 +72,23 @@ export function prepareDatacenter(
   // The clients' certificates come from the Connect CA, which is part of the servers' data.
   const hasNewCa = topology.secure.tls && options.lostData;
   const outage = hasNewCa || works.some(({ certificates }) => certificates?.repaired !== undefined);
+  const revivesServers =
+    leadership === 'leaderless' &&
+    works.some((work) => isServer(work) && (work.need === 'start' || refused.nodes.has(work.node.node)));
+  // A client that has started without servers answers nothing until it has a certificate.
+  const mayAwaitCertificate = (work: NodeWork): boolean =>
+    topology.secure.tls && revivesServers && work.facts.agent === undefined;
   return {
     name,
     leadership,
-    works: outage ? works.map(withRestart) : works,
+    works: works.map((work) => (outage || mayAwaitCertificate(work) ? withRestart(work) : work)),
     away: onlyResetsTokens(works, options) ? [] : away,
     large: isLarge(topology),
     checks: isSampled(topology) ? 'changed' : 'all',
   };
 }
 
-/** Marks a running client that has lost its servers, whose certificates are being repaired, or whose data was lost. */
+/** Marks a running client that has lost its servers. */
 function withRestart(work: NodeWork): NodeWork {
   const { node, need, facts, certificates } = work;
   const lost =

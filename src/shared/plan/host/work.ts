@@ -53,7 +53,7 @@ export interface NodeWork {
   /** Step that starts it, if an earlier phase has added one. */
   readonly started?: string;
   readonly services: ServicesNeed;
-  /** Absent unless its datacenter recovers from expired or damaged certificates, or its own are damaged. */
+  /** Absent unless its datacenter recovers from expired or damaged certificates, or its own are damaged or awaited. */
   readonly certificates?: {
     /** A server's steps that repair them; they must succeed before quorum is checked or an agent is stopped. */
     readonly repaired?: readonly string[];
