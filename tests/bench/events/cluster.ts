@@ -6,10 +6,9 @@ import Docker from 'dockerode';
 import { parse } from 'yaml';
 import { clusterPrefix } from '../../../src/main/engine/secrets/index.js';
 import { execInHost } from '../../../src/main/range/exec.js';
-import { preparePracticeHosts } from '../../../src/main/range/index.js';
 import { rangePath } from '../../../src/main/range/paths.js';
 import { Vault } from '../../../src/main/store/secrets/vault.js';
-import { readTopology, setField } from '../../../src/shared/topology/index.js';
+import { setField } from '../../../src/shared/topology/index.js';
 import { Computer } from '../../lifecycle/computer.js';
 import { buildLookupArchive, IMPORT_LOOKUP_IMAGE } from '../../lookups/programs.mjs';
 import { createQuickVault } from '../../support/quick-vault.js';
@@ -68,9 +67,6 @@ export class DefaultCluster<Hosts extends Pick<Stage, 'range' | 'machines'> = St
     const hosts = machines.map(({ address }) => `root@${address}:22`);
     const options = ['--identity', range.identity, '--image', range.images[0] ?? '', '--out', file];
     await this.#computer.expect(0, 'init', ...hosts, '--service-discovery', ...options, ...more);
-    // An earlier release builds a stand-in for Node's image in which a current Node does not start.
-    const { topology } = readTopology(readFileSync(file, 'utf8'));
-    if (topology) await preparePracticeHosts(topology);
     const passphrase = randomUUID();
     writeFileSync(passphraseFile, passphrase, { mode: 0o600 });
     createQuickVault(this.#vault, passphrase);
