@@ -3,7 +3,8 @@
  *
  *   --events NAME[,NAME…]  runs only the events whose names begin so; an unknown name lists them all
  *   --names NAME[,NAME…]   instead compares callers by name with callers by fixed address, on one to three hosts; takes `all` too
- *   --against CHECKOUT     with --names, lets a built earlier release deploy each cluster, and measures the update
+ *   --against CHECKOUT     with --names, lets a built earlier release deploy each cluster, and measures the update. Without a
+ *                          registry, build 4bbc7ba56 with today's src/main/range/node-image.ts, or Node 26 does not start on its hosts
  *   --system NAME          runs only `raftyard` or `swarm`
  *   --rounds N             sets the rounds for a killed container and a lost host; default 3
  *   --results FILE         appends each result there; default faults.jsonl. The table shows each event's last run on the same versions
