@@ -111,11 +111,13 @@ describe('certificates in a plan', () => {
     ['are stopped', { running: false }],
     ['refuse to start after eight days', { offForS: 8 * 24 * 3600 }],
   ])('restart a client that waits for its own, once servers that %s are back', (_, state) => {
-    const restartsWith = (clientAnswers: boolean) => {
+    const restartsWith = (client: 'silent' | 'answers' | 'denies') => {
       const made = plan(
         cluster(({ agent, ...host }, server) => {
           if (server) return { ...host, containers: host.containers.map((one) => ({ ...one, ...state })) };
-          return clientAnswers && agent ? { ...host, agent: { ...agent, leader: '' } } : host;
+          if (client === 'denies')
+            return { ...host, unread: { agent: { cause: 'denied', reason: 'ACL not found' } } };
+          return client === 'answers' && agent ? { ...host, agent: { ...agent, leader: '' } } : host;
         }),
       );
       const [quorum] = stepsOfKind(made, 'quorum');
@@ -125,10 +127,10 @@ describe('certificates in a plan', () => {
         followsQuorum: [...before(made, step)].includes(quorum?.id ?? ''),
       }));
     };
-    expect(restartsWith(false)).toMatchObject([
+    expect(restartsWith('silent')).toMatchObject([
       { host: 'docker04', action: { unlessBack: true }, followsQuorum: true },
     ]);
-    expect(restartsWith(true)).toEqual([]);
+    expect([restartsWith('answers'), restartsWith('denies')]).toEqual([[], []]);
   });
 
   it('restart a client only once its file has the token of a reset', () => {

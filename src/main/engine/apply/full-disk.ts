@@ -38,6 +38,10 @@ async function readFullDisk(
   return info === null ? undefined : await fullDiskOfContainer(connection, info);
 }
 
+/** Such a client's disk must not keep the servers down. Its step checks the disk again. */
+const followsOutage = ({ action }: Step): boolean =>
+  action.kind === 'container-restart' && action.unlessBack === true;
+
 /** Returns the plan with a blocker for each agent that it would restart on a full disk. @throws RaftyardError cancelled */
 export async function withFullDisks(plan: Plan, topology: Topology, context: HostContext): Promise<Plan> {
   const restarts = [...groupBy(restartingSteps(plan), ({ host }) => host)];
@@ -57,7 +61,8 @@ export async function withFullDisks(plan: Plan, topology: Topology, context: Hos
       return [{ severity: 'warning', code: 'disk-unread', host, node, message }];
     }
     const full = visibleIn(disk);
-    return full ? [{ severity: 'blocker', code: 'disk-full', host, node, ...fullDiskText(node, full) }] : [];
+    const severity = steps.every(followsOutage) ? 'warning' : 'blocker';
+    return full ? [{ severity, code: 'disk-full', host, node, ...fullDiskText(node, full) }] : [];
   };
   const issues = await new PQueue({ concurrency: hostsAtOnce(topology) }).addAll(
     restarts.map(

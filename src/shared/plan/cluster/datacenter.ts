@@ -77,7 +77,7 @@ export function prepareDatacenter(
     works.some((work) => isServer(work) && (work.need === 'start' || refused.nodes.has(work.node.node)));
   // A client that has started without servers answers nothing until it has a certificate.
   const mayAwaitCertificate = (work: NodeWork): boolean =>
-    topology.secure.tls && revivesServers && work.facts.agent === undefined;
+    topology.secure.tls && revivesServers && isSilent(work);
   return {
     name,
     leadership,
@@ -96,6 +96,8 @@ function withRestart(work: NodeWork): NodeWork {
   return lost && certificates === undefined ? { ...work, certificates: { restart: 'unless-back' } } : work;
 }
 
+const isSilent = ({ facts }: NodeWork): boolean =>
+  facts.agent === undefined && facts.unread?.agent?.cause !== 'denied';
 const isServer = ({ node }: NodeWork): boolean => node.role === 'server';
 const isClient = (work: NodeWork): boolean => !isServer(work);
 
