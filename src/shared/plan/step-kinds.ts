@@ -160,6 +160,10 @@ export const STEP_KINDS = Object.fromEntries(
 export const traitsOf = ({ action }: { readonly action: Pick<StepAction, 'kind'> }): StepTraits =>
   STEP_KINDS[action.kind];
 
+/** Returns whether a step restarts a client only if that does not find its returning servers. */
+export const followsOutage = ({ action }: { readonly action: StepAction }): boolean =>
+  action.kind === 'container-restart' && action.unlessBack === true;
+
 /** Returns whether a step changes a host; checks, waits and records do not. */
 export const changesHost = (step: { readonly action: Pick<StepAction, 'kind'> }): boolean =>
   traitsOf(step).changesHost;

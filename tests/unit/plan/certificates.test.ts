@@ -12,6 +12,7 @@ import { failedCheckPath } from '../../../src/shared/plan/cluster/check-markers.
 import { driftOf } from '../../../src/shared/plan/drift.js';
 import type { Facts, ReachableFacts } from '../../../src/shared/plan/facts.js';
 import { changeCount, type PlanSecrets, planApply } from '../../../src/shared/plan/index.js';
+import { describeApply } from '../../../src/shared/plan/request/apply.js';
 import { certificateValidity } from '../../../src/shared/plan/security/certificate-dates.js';
 import type { Step } from '../../../src/shared/plan/types.js';
 import { english } from '../../../src/shared/text/index.js';
@@ -112,15 +113,16 @@ describe('certificates in a plan', () => {
     ['refuse to start after eight days', { offForS: 8 * 24 * 3600 }],
   ])('restart a client that waits for its own, once servers that %s are back', (_, state) => {
     const restartsWith = (client: 'silent' | 'answers' | 'denies') => {
-      const made = plan(
-        cluster(({ agent, ...host }, server) => {
-          if (server) return { ...host, containers: host.containers.map((one) => ({ ...one, ...state })) };
-          if (client === 'denies')
-            return { ...host, unread: { agent: { cause: 'denied', reason: 'ACL not found' } } };
-          return client === 'answers' && agent ? { ...host, agent: { ...agent, leader: '' } } : host;
-        }),
-      );
+      const facts = cluster(({ agent, ...host }, server) => {
+        if (server) return { ...host, containers: host.containers.map((one) => ({ ...one, ...state })) };
+        if (client === 'denies')
+          return { ...host, unread: { agent: { cause: 'denied', reason: 'ACL not found' } } };
+        return client === 'answers' && agent ? { ...host, agent: { ...agent, leader: '' } } : host;
+      });
+      const made = plan(facts);
       const [quorum] = stepsOfKind(made, 'quorum');
+      const { purposes } = describeApply({ topology, facts, plan: made });
+      expect(purposes.map(({ text }) => english(text)).join()).not.toContain('Reconfigure');
       return stepsOfKind(made, 'container-restart').map((step) => ({
         host: step.host,
         action: step.action,

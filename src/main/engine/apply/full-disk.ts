@@ -5,7 +5,7 @@ import { groupBy } from '../../../shared/group-by.js';
 import { type FullDisk, fullDiskText, restartingSteps } from '../../../shared/plan/full-disk.js';
 import { withIssue } from '../../../shared/plan/index.js';
 import { hostsAtOnce } from '../../../shared/plan/scale.js';
-import { traitsOf } from '../../../shared/plan/step-kinds.js';
+import { followsOutage, traitsOf } from '../../../shared/plan/step-kinds.js';
 import type { Plan, PlanIssue, Step, StepAction } from '../../../shared/plan/types.js';
 import { visibleIn } from '../../../shared/reading.js';
 import { msg } from '../../../shared/text/index.js';
@@ -38,10 +38,6 @@ async function readFullDisk(
   return info === null ? undefined : await fullDiskOfContainer(connection, info);
 }
 
-/** Such a client's disk must not keep the servers down. Its step checks the disk again. */
-const followsOutage = ({ action }: Step): boolean =>
-  action.kind === 'container-restart' && action.unlessBack === true;
-
 /** Returns the plan with a blocker for each agent that it would restart on a full disk. @throws RaftyardError cancelled */
 export async function withFullDisks(plan: Plan, topology: Topology, context: HostContext): Promise<Plan> {
   const restarts = [...groupBy(restartingSteps(plan), ({ host }) => host)];
@@ -61,6 +57,7 @@ export async function withFullDisks(plan: Plan, topology: Topology, context: Hos
       return [{ severity: 'warning', code: 'disk-unread', host, node, message }];
     }
     const full = visibleIn(disk);
+    // A client's disk must not keep the servers down. Its step checks the disk again.
     const severity = steps.every(followsOutage) ? 'warning' : 'blocker';
     return full ? [{ severity, code: 'disk-full', host, node, ...fullDiskText(node, full) }] : [];
   };

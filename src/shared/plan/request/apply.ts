@@ -8,7 +8,7 @@ import { type PendingChange, pendingChanges } from '../../topology/pending-chang
 import type { Topology } from '../../topology/types.js';
 import { PLAN_PARTS } from '../capabilities.js';
 import { groupsOf } from '../groups.js';
-import { changesHost, traitsOf } from '../step-kinds.js';
+import { changesHost, followsOutage, traitsOf } from '../step-kinds.js';
 import type { Step } from '../types.js';
 import { publicPortsText, servicePurposes, settingText } from './edits.js';
 import { membershipOf } from './membership.js';
@@ -42,8 +42,8 @@ function settingPurposes({ topology, applied, plan }: Planned, edits: readonly P
   );
 }
 
-const isRestart = ({ action }: Step): boolean =>
-  action.kind === 'container-replace' || action.kind === 'container-restart';
+const isRestart = (step: Step): boolean =>
+  ['container-replace', 'container-restart'].includes(step.action.kind) && !followsOutage(step);
 
 const isRenewal = ({ action }: Step): boolean =>
   action.kind === 'agent-reload' && action.certificate !== undefined;
