@@ -97,6 +97,16 @@ async function watched(what: string, targets: readonly Target[], work: () => Pro
   return { intrusions: counts.stranger.reached, losses: counts.visitor.missed + counts.member.missed };
 }
 
+/**
+ * An attempt during a reboot leaves a conntrack entry without translation. A later connection from that source port would go to Docker's
+ * proxy instead of the container, and so be accepted or refused whatever the guard does.
+ */
+const untilAttemptsExpire = () =>
+  until('the kernel forgets the unanswered attempts', 180_000, async () => {
+    const [source] = addressesOf(stranger.address);
+    return (await onHome(`grep -c 'SYN_SENT src=${source} ' /proc/net/nf_conntrack || true`)) === '0';
+  });
+
 const NONE = { intrusions: 0, losses: 0 };
 
 /** Opens a connection, waits for /run/closed, and prints whether a request then gets an answer. */
@@ -399,6 +409,7 @@ docker update --restart always ${registrar()}; docker start ${registrar()}`);
         expect(
           await stranger.reaches([...(await chosenFor('chosen')), ...(await chosenFor('ranged')), ...DIRECT]),
         ).toEqual([]);
+        await untilAttemptsExpire();
       },
       LONG,
     );
@@ -472,13 +483,6 @@ docker update --restart always ${registrar()}; docker start ${registrar()}`);
         );
         const port = Number((await onHome('docker port drifting 81/tcp')).replace(/.*:/s, ''));
         const former = fromOutside(port);
-        // An attempt during the reboot leaves a conntrack entry without translation. The next one from that source port would reach the unlabeled container's proxy.
-        await until(
-          'the kernel forgets the unanswered attempts',
-          180_000,
-          async () =>
-            (await onHome(`grep -c 'SYN_SENT.* dport=${port} ' /proc/net/nf_conntrack || true`)) === '0',
-        );
         await onHome(serving('chosen', '-l SERVICE_NAME=chosen -p 80'));
         await untilClosed(`${Number((await chosenFor('chosen'))[0]?.replace(/.*\//, ''))}/tcp`);
         const run = (script: string) => stranger.run(script);
