@@ -127,8 +127,8 @@ export function changeOf(before: Claims, now: Claims): { first: string[]; onlyGa
   const addresses = new Set(gained.flatMap((word) => addressIn(word) ?? []));
   const hasNewRoutes = addresses.size > 0 || gained.includes(ROUTES_WORD);
   const hasNewRange = gained.some(isRangeWord);
-  const isNewChoice = (word: string): boolean =>
-    closedBy(word) !== undefined && !before.passing.includes(word);
+  const passed = new Set(before.passing);
+  const isNewChoice = (word: string): boolean => !passed.has(word) && closedBy(word) !== undefined;
   const otherPassing = now.passing.filter((word) => !isNewChoice(word));
   return {
     first: [

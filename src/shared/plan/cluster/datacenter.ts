@@ -6,7 +6,7 @@ import type { PlanBuilder } from '../builder.js';
 import type { Facts, ReachableFacts } from '../facts.js';
 import { unreachableHost } from '../host/issues.js';
 import { type NodeOptions, planNode } from '../host/node.js';
-import type { Datacenter, NodeWork } from '../host/work.js';
+import { type Datacenter, type NodeWork, responds } from '../host/work.js';
 import { isLarge, isSampled } from '../scale.js';
 import { addClientRestarts } from '../security/certificates.js';
 import { addJoinOfClients } from './address-checks.js';
@@ -77,7 +77,7 @@ export function prepareDatacenter(
     works.some((work) => isServer(work) && (work.need === 'start' || refused.nodes.has(work.node.node)));
   // A client that has started without servers answers nothing until it has a certificate.
   const mayAwaitCertificate = (work: NodeWork): boolean =>
-    topology.secure.tls && revivesServers && isSilent(work);
+    topology.secure.tls && revivesServers && !responds(work);
   return {
     name,
     leadership,
@@ -96,8 +96,6 @@ function withRestart(work: NodeWork): NodeWork {
   return lost && certificates === undefined ? { ...work, certificates: { restart: 'unless-back' } } : work;
 }
 
-const isSilent = ({ facts }: NodeWork): boolean =>
-  facts.agent === undefined && facts.unread?.agent?.cause !== 'denied';
 const isServer = ({ node }: NodeWork): boolean => node.role === 'server';
 const isClient = (work: NodeWork): boolean => !isServer(work);
 

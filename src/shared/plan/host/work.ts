@@ -74,6 +74,10 @@ export interface NodeWork {
   readonly names?: { readonly need: DnsNeed; readonly state: RecordedState };
 }
 
+/** Returns whether a node's agent responds, if only to reject a token. */
+export const responds = ({ facts }: NodeWork): boolean =>
+  facts.agent !== undefined || facts.unread?.agent?.cause === 'denied';
+
 export interface Datacenter {
   readonly name: string;
   readonly leadership: Leadership;

@@ -10,7 +10,7 @@ import { type Message, msg } from '../../text/index.js';
 import { lastSteps, type PlanBuilder } from '../builder.js';
 import { atOnceBy, batchNote, restartBatches } from '../cluster/rolling.js';
 import { type Draft, nodeWorkOf } from '../draft.js';
-import type { NodeWork } from '../host/work.js';
+import { type NodeWork, responds } from '../host/work.js';
 import { blockCaReplacement, reportCaConsequences, reportCaKept, reportCaWaits } from './ca-issues.js';
 import { caFileOf, ownFilesOf } from './ca-progress.js';
 import { restartDueOf } from './restart-due.js';
@@ -169,13 +169,10 @@ function addConnectCa(builder: PlanBuilder, { topology, datacenters }: Draft, ne
   return gate;
 }
 
-/** Returns whether an agent takes part: it responds, if only to reject a token, or an earlier step starts or repairs it. */
-const takesPart = ({ facts, need, held, certificates }: NodeWork): boolean =>
-  held === undefined &&
-  (facts.agent !== undefined ||
-    facts.unread?.agent?.cause === 'denied' ||
-    certificates !== undefined ||
-    (need !== 'none' && need !== 'later'));
+/** Returns whether an agent takes part: it responds, or an earlier step starts or repairs it. */
+const takesPart = (work: NodeWork): boolean =>
+  work.held === undefined &&
+  (responds(work) || work.certificates !== undefined || (work.need !== 'none' && work.need !== 'later'));
 
 /**
  * Adds the remaining rounds after all steps so far, such as those that replace tokens. While an agent is away, only the first round runs.
