@@ -93,6 +93,7 @@ class LongFirst extends BaseSequencer {
 export default defineConfig({
   test: {
     sequence: { sequencer: LongFirst },
+    tags: [{ name: 'further', description: 'A further case of a path that CI guards. CI leaves it out.' }],
     projects: [
       {
         test: {

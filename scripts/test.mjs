@@ -2,7 +2,7 @@
 /**
  * npm test: set-up, Biome, the quick unit tests, and one story each on real hosts and in the window. npm run test:all (`--all`): also types,
  * the other lint checks, all unit tests, and those on hosts, in the window and of packages.
- * npm run test:ci (`--ci`): the same within 45 minutes, with only the host and app tests of tests/landing.txt.
+ * npm run test:ci (`--ci`): the same within 45 minutes, with only the host and app tests of tests/landing.txt, and no case with the tag `further`.
  *
  *   --part NAME[,NAME…]  runs and sets up only these: lint, unit, story, integration, e2e, packaging, or launch, which starts the package
  *   --area NAME          runs only the host and app tests in the folders of this name

@@ -219,6 +219,7 @@ export function selectRun(argv, env = process.env) {
     parts,
     shard,
     quick,
+    isCi,
     resume: given.has('--resume'),
     minutes: minutesOf(env, isCi),
     retry: retriesAreOn(env),
@@ -243,11 +244,12 @@ export function needsOf({ parts }) {
  * Returns Vitest's choice of files and additional environment for one part of a run.
  * @param {SelectedPart} part
  */
-export function vitestOptions({ project, files, lanes }, { retry }, env = process.env) {
+export function vitestOptions({ project, files, lanes }, { retry, isCi }, env = process.env) {
   const others = filesOfProject(project).filter((file) => !files.includes(file));
   return {
     // The shorter form, because a command line on Windows cannot name all unit tests.
     selection: files.length <= others.length ? files : others.map((file) => `--exclude=${file}`),
+    args: isCi ? ['--tagsFilter=!further'] : [],
     retry: retry && lanes !== undefined,
     // The ranges are kept between parts, and removed at the end of the run.
     env:

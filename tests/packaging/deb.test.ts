@@ -56,7 +56,7 @@ describe.runIf(process.platform === 'linux')('the deb package', () => {
   });
 
   // Needs root and mmdebstrap.
-  describe('in a clean Debian system', () => {
+  describe('in a clean Debian system', { tags: ['further'] }, () => {
     const system = join(folder, 'system');
     const DOCUMENT = '/home/user/my cluster.raftyard';
     /** Returns the arguments of unshare that run a script in the system. Its processes and mounts end with it. */

@@ -132,7 +132,10 @@ describe('a cluster without ACLs', () => {
     await until('all is well', 60_000, async () => (await statusOf(topology, secrets)).problems.length === 0);
   }, 120_000);
 
-  it('is watched with the token, and reports what is unavailable without it', async () => {
+  it('is watched with the token, and reports what is unavailable without it', {
+    tags: ['further'],
+    timeout: 120_000,
+  }, async () => {
     const watched = async (known: ClusterSecrets | null): Promise<LiveState> => {
       const context = newContext(topology);
       let latest: LiveState | null = null;
@@ -165,7 +168,7 @@ describe('a cluster without ACLs', () => {
     expect(shut.datacenters[0]?.raft).toBeNull();
     for (const node of shut.datacenters[0]?.nodes ?? []) expect(node.voter).toBeNull();
     expect(shut.problems.map(({ code }) => code)).not.toContain('not-a-voter');
-  }, 120_000);
+  });
 
   it('gets new tokens when the management token is lost, and its agents keep working', async () => {
     const [{ name = '' } = {}] = topology.hosts;

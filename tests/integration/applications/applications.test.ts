@@ -40,8 +40,11 @@ describe('applications', { timeout: 400_000 }, () => {
     expect([await instances('shop'), await consul(ENV, 'kv get -keys shop/')]).toEqual([[], 'shop/a']);
   });
 
-  it('are printed with the contents of their env file, which apply repairs', async () => {
+  it('are printed with the contents of their env file', async () => {
     expect(await command(0, 'app env FILE shop')).toBe(`${await onClient(`cat ${ENV}`)}\n`);
+  });
+
+  it('have an edited env file reported, and repaired by apply', { tags: ['further'] }, async () => {
     await settled();
     await onClient(
       `sed -i 's/^CONSUL_HTTP_TOKEN=.*/CONSUL_HTTP_TOKEN=${randomUUID()}/' ${ENV}; chmod 644 ${ENV}`,

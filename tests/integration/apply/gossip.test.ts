@@ -128,7 +128,10 @@ describe('a cluster with unencrypted gossip', () => {
     expect(await lostOf(topology, written)).toEqual([]);
   }, 400_000);
 
-  it('rotates its key without a restart, and resumes an interrupted rotation', async () => {
+  it('rotates its key without a restart, and resumes an interrupted rotation', {
+    tags: ['further'],
+    timeout: 120_000,
+  }, async () => {
     const old = secrets.value(GOSSIP_KEY);
     expect(await keys(topology)).toEqual(everywhere(topology, [old]));
     await secrets.makeNextKey();
@@ -157,7 +160,7 @@ describe('a cluster with unencrypted gossip', () => {
     expect(JSON.stringify([first, second])).not.toContain(now);
     expect(await changesLeft(topology, secrets)).toBe(0);
     expect((await statusOf(topology)).problems).toEqual([]);
-  }, 120_000);
+  });
 
   it('blocks the plan if the local key differs or is missing, or if encryption is turned off', async () => {
     const other = await planFor(topology, { secrets: (await secretsFor(topology)).forPlan() });

@@ -139,7 +139,10 @@ describe('two fully secured datacenters', () => {
     expect(await tokens()).toBe(count);
   });
 
-  it('resets the tokens in both, also if the second has missed a deletion', async () => {
+  it('resets the tokens in both, also if the second has missed a deletion', {
+    tags: ['further'],
+    timeout: 500_000,
+  }, async () => {
     const secrets = await secretsFor(both, store);
     const worksInEast = (token: string | null): Promise<boolean> =>
       asking(both, 'docker03', token, async (api) => (await api.aclSelf()) !== null);
@@ -174,16 +177,19 @@ describe('two fully secured datacenters', () => {
     expect(summary).toMatchObject({ result: 'done', failed: [] });
     expect([await worksInEast(old), await worksInEast(missed)]).toEqual([false, false]);
     await secured(secrets);
-  }, 500_000);
+  });
 
-  it('destroys both cleanly, and deploys both in one apply', async () => {
+  it('destroys both cleanly, and deploys both in one apply', {
+    tags: ['further'],
+    timeout: 300_000,
+  }, async () => {
     expect((await destroyAll(both)).result).toBe('done');
     expect(await traces(both, 'docker03')).toBe(before);
     const secrets = await secretsFor(both, store);
     const { summary } = await applyTo(both, { secrets });
     expect(summary.failed).toEqual([]);
     await secured(secrets);
-  }, 300_000);
+  });
 
   /** Applies a document with the keys of the cluster; nothing is left to do afterwards. */
   async function applySecured(topology: Topology): Promise<void> {

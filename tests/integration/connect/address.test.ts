@@ -212,7 +212,9 @@ it('saves, verifies and restores a snapshot, and reports a token that the restor
   expect((await cli(['status', newer])).stdout).toMatch(/health unknown.*does not know the ACL token/s);
 });
 
-it('keeps watching while the token’s file is empty, and reports when health is known again', async () => {
+it('keeps watching while the token’s file is empty, and reports when health is known again', {
+  tags: ['further'],
+}, async () => {
   await setWeb('passing');
   const file = await connect(management);
   const [, tokenFile = ''] = /token: "?file:([^"\n]+)/.exec(readFileSync(file, 'utf8')) ?? [];

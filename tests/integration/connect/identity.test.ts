@@ -294,7 +294,7 @@ it('recognizes another cluster by its snapshot if the token may only back up', a
   expect(await marks()).toEqual(['own', 'other']);
 });
 
-it('follows the servers as they are replaced', async () => {
+it('follows the servers as they are replaced', { tags: ['further'] }, async () => {
   const first = await plainConsul();
   const { file, leadTo, save, marks } = await connect(first);
   await save();

@@ -130,7 +130,9 @@ describe('a cluster that two computers manage', { timeout: 300_000 }, () => {
     expect(await asApplication('shop', 'kv get shop/order')).toBe('42');
   });
 
-  it('protects a computer that has only run status, and names a document that git took back', async () => {
+  it('protects a computer that has only run status, and names a document that git took back', {
+    tags: ['further'],
+  }, async () => {
     const [cy, runner] = [new Computer(), new Computer()];
     const old = ann.document;
     for (const one of [cy, runner]) one.write(old);
@@ -153,7 +155,9 @@ describe('a cluster that two computers manage', { timeout: 300_000 }, () => {
     await ann.must('apply', ann.file, '--yes');
   });
 
-  it('reopens no private port for an older document on a fresh computer, unless --overwrite says so', async () => {
+  it('reopens no private port for an older document on a fresh computer, unless --overwrite says so', {
+    tags: ['further'],
+  }, async () => {
     const runner = new Computer();
     const old = ann.document;
     runner.write(old);
@@ -171,7 +175,9 @@ describe('a cluster that two computers manage', { timeout: 300_000 }, () => {
     await ann.must('plan', ann.file, '--detailed-exitcode');
   });
 
-  it('gets a lineage without a change or a restart if an earlier version deployed it', async () => {
+  it('gets a lineage without a change or a restart if an earlier version deployed it', {
+    tags: ['further'],
+  }, async () => {
     const state = '/opt/consul/.raftyard/state.json';
     const {
       lineage: _lineage,

@@ -74,7 +74,7 @@ describe('three servers, of which two are gone', () => {
     expect(await rootScript(topology(), 'docker01', 'docker exec consul01 consul kv get after')).toBe('yes');
   });
 
-  it('readmit the lost servers once they are wiped', async () => {
+  it('readmit the lost servers once they are wiped', { tags: ['further'] }, async () => {
     expect(await returned()).toEqual([]);
     expect((await applyTo(topology())).summary).toMatchObject({ result: 'done', failed: [] });
     expect((await statusOf(topology())).problems).toEqual([]);

@@ -226,7 +226,9 @@ export function afterTheft(shape: (three: Topology) => Topology, last: string, e
     expect([await works(kept.secret), await works(deleted.secret)]).toEqual([true, false]);
   });
 
-  it('reports a revoked token that exists again, and revokes it in a recovery', async () => {
+  it('reports a revoked token that exists again, and revokes it in a recovery', {
+    tags: ['further'],
+  }, async () => {
     const management = (await secretsIn(file, NEW)).token(MANAGEMENT_TOKEN);
     await asking(topology, 'docker01', management, (api) => api.aclPutToken(admin, false));
     const status = await ann.unlocked('status', ann.file);

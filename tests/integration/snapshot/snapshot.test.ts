@@ -149,7 +149,10 @@ describe('daily snapshots of a cluster with ACLs', () => {
 });
 
 describe('a secured cluster', () => {
-  it('is restored although its tokens have changed since, and keeps the current ones', async () => {
+  it('is restored although its tokens have changed since, and keeps the current ones', {
+    tags: ['further'],
+    timeout: 400_000,
+  }, async () => {
     const topology = await rangeDocument(ALL);
     await bareHosts(topology);
     const secrets = await secretsFor(topology);
@@ -172,5 +175,5 @@ describe('a secured cluster', () => {
     expect(
       await asking(topology, 'docker01', token, (_api, connection) => readKey(connection, 'color')),
     ).toBe('blue');
-  }, 400_000);
+  });
 });

@@ -4,12 +4,17 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { TestRunner } from 'vitest';
 import { SEARCH_PATH } from '../../../src/shared/shell/quote.js';
 import { temporaryFolder } from '../../support/temporary.js';
 
 /** With `busybox`, the tools are those of BusyBox too. */
-export const POSIX_SHELLS = ['dash', 'bash', 'busybox'] as const;
-export type Shell = (typeof POSIX_SHELLS)[number];
+export type Shell = 'dash' | 'bash' | 'busybox';
+
+/** Each shell costs minutes, so those after Debian's own count as further cases. */
+export const POSIX_SHELLS: readonly Shell[] = TestRunner.matchesTags(['further'])
+  ? ['dash', 'bash', 'busybox']
+  : ['dash'];
 
 /** None of these reaches a service of the computer that runs the tests. */
 const TOOLS =

@@ -89,7 +89,7 @@ describe('a part', () => {
 
   it('passes the number of lanes to Vitest', () => {
     expect(options('--part integration', { RAFTYARD_TEST_LANES: '5' })).toEqual([
-      { selection: [], retry: true, env: { RAFTYARD_KEEP_RANGE: '1', RAFTYARD_TEST_LANES: '5' } },
+      { selection: [], args: [], retry: true, env: { RAFTYARD_KEEP_RANGE: '1', RAFTYARD_TEST_LANES: '5' } },
     ]);
   });
 
@@ -126,6 +126,12 @@ describe('the landing list', () => {
     const others = filesOf('--part lint,unit,story,packaging');
     expect(landingList()).toContain('tests/integration/applications/default-cluster.test.ts');
     expect(filesOf('--ci').sort()).toEqual([...others, ...landingList()].sort());
+  });
+
+  it('leaves the further cases to every other run', () => {
+    const argsOf = (line: string) => options(`${line} --part integration`).flatMap(({ args }) => args);
+    expect(argsOf('--ci')).toEqual(['--tagsFilter=!further']);
+    expect(['', '--all', '--ci --area kv'].flatMap(argsOf)).toEqual([]);
   });
 
   it('has a time limit, which a variable can change', () => {
