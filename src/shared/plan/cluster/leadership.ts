@@ -84,14 +84,14 @@ export function addLeaderlessIssues(
     builder.issue({
       severity,
       code: NO_LEADER,
-      message: msg`${name} has no leader, or none of its agents responds, so Raftyard only starts agents there. Remaining: recreate ${held}`,
+      message: msg`${name} has no leader, or none of its agents responds, so Raftyard only brings agents back there. Remaining: recreate ${held}`,
       hint: msg`Restore its servers, then apply again. If they cannot recover without this change, confirm with the cluster name: ${commandLine(['raftyard', 'apply', '--without-leader', cluster])} recreates them one at a time, without checking that they are safe to stop.`,
     });
   if (restarts)
     builder.issue({
       severity,
       code: 'restarts-wait',
-      message: msg`${name} has no leader, or none of its agents responds, so Raftyard only starts agents there. Remaining: change the secrets of all agents`,
+      message: msg`${name} has no leader, or none of its agents responds, so Raftyard only brings agents back there. Remaining: change the secrets of all agents`,
       hint: msg`Restore its servers, and apply again.`,
     });
 }
