@@ -135,11 +135,11 @@ async function expectReplies(): Promise<void> {
 
 describe('a labeled container', () => {
   // Registered first, so that it runs when the containers on these networks are gone.
-  afterAll(async () => {
-    await onHome(`systemctl disable -q --now ${SETUP_UNIT} || true; rm -f /etc/systemd/system/${SETUP_UNIT}
-docker network rm inner routed || true`);
-  }, LONG);
+  afterAll(() => onHome('docker network rm inner routed || true'), LONG);
   withLabeledContainers();
+  afterAll(async () => {
+    await onHome(`systemctl disable -q --now ${SETUP_UNIT} || true; rm -f /etc/systemd/system/${SETUP_UNIT}`);
+  }, LONG);
   beforeAll(() => onHome(SET_UP), LONG);
   afterEach(() => onHome(`systemctl stop program-${PROGRAM_IN_RANGE} || true`), LONG);
 

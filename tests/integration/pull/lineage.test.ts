@@ -130,9 +130,7 @@ describe('a cluster that two computers manage', { timeout: 300_000 }, () => {
     expect(await asApplication('shop', 'kv get shop/order')).toBe('42');
   });
 
-  it('protects a computer that has only run status, and names a document that git took back', {
-    tags: ['further'],
-  }, async () => {
+  it('protects a computer that has only run status, and names a document that git took back', async () => {
     const [cy, runner] = [new Computer(), new Computer()];
     const old = ann.document;
     for (const one of [cy, runner]) one.write(old);

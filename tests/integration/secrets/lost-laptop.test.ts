@@ -82,9 +82,7 @@ describe('a cluster whose latest secrets are lost', { timeout: 300_000 }, () => 
     expect((await reclaim(cy)).text).not.toContain('CA’s key');
   });
 
-  it('gets a new CA, after which the certificates on the lost computer are refused', {
-    tags: ['further'],
-  }, async () => {
+  it('gets a new CA, after which the certificates on the lost computer are refused', async () => {
     const isAccepted = (secrets: ClusterSecrets): Promise<boolean> =>
       canCallRpc(topology, 'docker01', {
         certificate: secrets.value('tls-cert/node1'),
