@@ -25,6 +25,7 @@ import {
   stopOwnEngine,
   withEngineLock,
 } from './engine.js';
+import { execInHost } from './exec.js';
 import { dropGiven } from './given-consul.js';
 import { type GivenFile, readGiven } from './given-files.js';
 import { type HostPlan, pickPort, setUpHost, sideLoad, startHost, waitForHost } from './hosts.js';
@@ -351,6 +352,14 @@ async function engineOf(state: RangeState | null): Promise<Engine | null> {
   return findRunningEngine();
 }
 
+const UNPAUSE = 'docker ps -q -f status=paused | xargs -r docker unpause';
+
+async function removeHost(host: Docker.Container): Promise<void> {
+  // On cgroup v1, a paused container survives a kill, and keeps its host alive. A host that is stopped or broken is removed all the same.
+  await execInHost(host, ['timeout', '10', 'sh', '-c', UNPAUSE]).catch(() => undefined);
+  await host.remove({ force: true, v: true });
+}
+
 async function removeAll(
   docker: Docker,
   name: string,
@@ -365,9 +374,7 @@ async function removeAll(
   };
   const containers = await docker.listContainers({ all: true, filters });
   if (containers.length > 0) onProgress?.({ title: msg`Removing the hosts`, detail: `${containers.length}` });
-  await Promise.all(
-    containers.map((entry) => ignoreErrors(docker.getContainer(entry.Id).remove({ force: true, v: true }))),
-  );
+  await Promise.all(containers.map((entry) => ignoreErrors(removeHost(docker.getContainer(entry.Id)))));
   const networks = await docker.listNetworks({ filters });
   for (const entry of networks) await ignoreErrors(docker.getNetwork(entry.Id).remove());
   const volumes = (await docker.listVolumes({ filters: JSON.stringify(filters) })).Volumes ?? [];

@@ -280,7 +280,9 @@ describe('a range', () => {
     }
   });
 
-  it('leaves nothing behind when it goes down', async () => {
+  it('leaves nothing behind when it goes down, even with a paused container', async () => {
+    const pause = `docker pause "$(docker run -d --entrypoint sleep ${DEBIAN_CONSUL} 600)"`;
+    expect(ssh(first(range), 'root', pause).code).toBe(0);
     expect(await labelled()).toEqual({ containers: 3, networks: 1, volumes: 3 });
     const prefix = first(range).address.split('.').slice(0, 3).join('.');
     const interfaces = () =>
