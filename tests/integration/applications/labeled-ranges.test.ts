@@ -1,5 +1,5 @@
 /** The own addresses of a labeled container, and the ports that Docker chooses for it, against a stranger on the internet. */
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { addressesOf, countDuring, internetAddresses, serving } from '../support/internet.js';
 import { HOME, listening, onHome, untilClosed } from '../support/labeled-host.js';
 import {
@@ -192,6 +192,7 @@ describe('a labeled container', () => {
       expect(await changesLeft(scene.topology)).toBe(0);
 
       await onHome(`docker update --restart no ${registrar()}; docker stop ${registrar()}`);
+      onTestFinished(async () => void (await onHome(`docker update --restart always ${registrar()}`)));
       const restart = () => onHome('docker restart -t 0 chosen ranged inner routed; sleep 6');
       expect(await watched(`restart, ${name}`, closed, restart, open)).toEqual(NONE);
       await expectWatched(closed);

@@ -85,7 +85,7 @@ export function withLabeledContainers(): void {
   afterEach(async () => {
     const lasting = 'cache|site|unlabeled|consul.*|raftyard-.*';
     await onHome(`docker ps -a --format '{{.Names}}' | grep -vxE '${lasting}' | xargs -r docker rm -f
-docker update --restart always ${registrar()}; docker start ${registrar()}`);
+docker start ${registrar()}`);
     await untilCluster(scene.topology);
   }, LONG);
   afterAll(() => leaveInternet(scene.topology), LONG);
