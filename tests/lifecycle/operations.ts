@@ -216,13 +216,21 @@ async function disrupt(
     );
     return machines.some(({ address }) => leaders.includes(`${address}:8300`));
   });
-  continuity.noteDamage(operator.withRole('server').map(({ machine }) => machine));
+  const current = operator.withRole('server').map(({ machine }) => machine);
+  continuity.noteDamage(current);
   // That leader cannot take one while it waits to commit a change of its voters.
   const saved = await machines[0]?.run('timeout 40 sh /opt/consul/consul-snapshot.sh 2 || echo none');
   const expected = saved === 'none' ? 'Copy the data directory' : 'returned-mixed';
   await until('the snapshot reaches the cluster', NOTICE_MS, async () =>
     (await operator.expect(0, 'recover', operator.file, '--dry-run')).includes(expected),
-  );
+  ).catch(async (cause: unknown) => {
+    // Shows whether the plan has missed a disruption, or the returned leader has caused none.
+    const views = [...machines, ...current].map(async (one) => {
+      const ask = (path: string) => application.on(one).get(path).catch(String);
+      return `${one.name} follows ${await ask('status/leader')} among ${await ask('status/peers')}`;
+    });
+    throw new Error([String(cause), ...(await Promise.all(views))].join('\n'), { cause });
+  });
 }
 
 /** The lost servers return after they were replaced on other hosts, or while the document still has them where they were. */

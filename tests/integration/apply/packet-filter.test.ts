@@ -279,6 +279,7 @@ describe('a resolver behind iptables, nftables and ufw', { timeout: 600_000 }, (
       for (const name of ['shop', 'named', 'later'])
         expect(
           await at(index, `docker exec ${name} busybox nslookup shop.service.consul. 2>&1 || true`),
+          `${name} on ${host(index)}`,
         ).toContain(topology.hosts[index]?.advertise);
     });
     for (const index of [0, 1, 2])
