@@ -8,7 +8,7 @@ import { RaftyardError, toEnvelope } from '../../shared/errors.js';
 import { MAX_PRACTICE_HOSTS } from '../../shared/range.js';
 import { hostsIn, msg, type Text } from '../../shared/text/index.js';
 import { dockerStatus } from '../host/docker/errors.js';
-import { stopIfAborted } from '../lib/wait.js';
+import { inTime, stopIfAborted } from '../lib/wait.js';
 import { isLocked, withLock } from '../store/file-lock.js';
 import { forgetHost, trustKey } from '../store/known-hosts.js';
 import { raftyardHome } from '../store/paths.js';
@@ -353,10 +353,11 @@ async function engineOf(state: RangeState | null): Promise<Engine | null> {
 }
 
 const UNPAUSE = 'docker ps -q -f status=paused | xargs -r docker unpause';
+const UNPAUSE_MS = 10_000;
 
 async function removeHost(host: Docker.Container): Promise<void> {
   // On cgroup v1, a paused container survives a kill, and keeps its host alive. A host that is stopped or broken is removed all the same.
-  await execInHost(host, ['timeout', '10', 'sh', '-c', UNPAUSE]).catch(() => undefined);
+  await inTime(UNPAUSE_MS, execInHost(host, ['sh', '-c', UNPAUSE])).catch(() => undefined);
   await host.remove({ force: true, v: true });
 }
 

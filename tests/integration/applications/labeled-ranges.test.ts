@@ -191,8 +191,8 @@ describe('a labeled container', () => {
       await expectReplies();
       expect(await changesLeft(scene.topology)).toBe(0);
 
-      await onHome(`docker update --restart no ${registrar()}; docker stop ${registrar()}`);
       onTestFinished(async () => void (await onHome(`docker update --restart always ${registrar()}`)));
+      await onHome(`docker update --restart no ${registrar()}; docker stop ${registrar()}`);
       const restart = () => onHome('docker restart -t 0 chosen ranged inner routed; sleep 6');
       expect(await watched(`restart, ${name}`, closed, restart, open)).toEqual(NONE);
       await expectWatched(closed);
