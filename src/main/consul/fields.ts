@@ -97,6 +97,7 @@ export const SELF = {
   lastLogTerm: field(index, stats('raft.last_log_term')),
   snapshotTerm: field(index, stats('raft.last_snapshot_term')),
   snapshotIndex: field(index, stats('raft.last_snapshot_index')),
+  commitIndex: field(index, stats('raft.commit_index')),
   appliedIndex: field(index, stats('raft.applied_index')),
 
   gossipEncrypted: field(truth, stats('serf_lan.encrypted')),

@@ -23,6 +23,7 @@ export function parseRaftInfo(text: string): Self['raft'] {
     lastContactMs: measuredMs(values.get('last_contact') ?? ''),
     lastIndex,
     appliedIndex,
+    commitIndex: index('commit_index'),
     term: index('term'),
     lastLogTerm: index('last_log_term'),
     snapshotIndex: index('last_snapshot_index'),

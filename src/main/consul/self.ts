@@ -35,6 +35,7 @@ function raftOf(read: ReadField, optional: ReadField) {
     lastContactMs: measuredMs(optional(SELF.lastContact) ?? ''),
     lastIndex,
     appliedIndex,
+    commitIndex: optional(SELF.commitIndex),
     term: optional(SELF.term),
     lastLogTerm: optional(SELF.lastLogTerm),
     snapshotIndex: optional(SELF.snapshotIndex),

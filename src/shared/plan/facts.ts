@@ -349,6 +349,11 @@ export interface AgentFacts {
     /** Voters of its Raft configuration; empty if access is denied. */
     readonly voters: readonly { readonly id: string; readonly address: string }[];
   };
+  /**
+   * Why it does not replicate from the returned leader that it names, although its log ends in that leader's term: its own `log` gives
+   * that leader no vote, or it has loaded a `snapshot` from before its last commit, which is `mixed` if that term has produced it.
+   */
+  readonly diverged?: 'log' | 'snapshot' | 'mixed';
   /** Parts that are unknown although this version should report them; absent if there are none. */
   readonly unreported?: Unreported;
   /** Gossip encryption settings; absent if this Consul does not report them. */

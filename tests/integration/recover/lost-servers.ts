@@ -29,6 +29,16 @@ export const STATE = `docker inspect -f '{{.State.Status}} {{.HostConfig.Restart
 export const machineOf = (name: string) =>
   outer.getContainer(range.hosts.find((host) => host.name === name)?.container ?? '');
 
+/** Returns a figure of the Raft state of a server, by its number. */
+export const raftFigure = async (topology: Topology, n: number, name: string): Promise<number> =>
+  Number(
+    await rootScript(
+      topology,
+      `docker0${n}`,
+      `docker exec consul0${n} consul info | sed -n 's/^\\s*${name} = //p'`,
+    ),
+  );
+
 /** Kills a recovery once a step of this kind is done. */
 export async function killRecovery(after: StepKind, ...args: string[]): Promise<void> {
   const child = spawn(process.execPath, ['bin/raftyard.js', 'recover', '--yes', '--json', ...args], {
@@ -44,7 +54,7 @@ export async function killRecovery(after: StepKind, ...args: string[]): Promise<
 }
 
 /** Deploys three servers with the key `kept` for the tests of a `describe`, which build on each other. */
-export function threeServers() {
+export function threeServers(settings: Partial<Topology> = {}) {
   beforeEach(afterEarlierSteps);
   const file = join(temporaryFolder('raftyard-recover-'), 'shop.raftyard');
   let topology: Topology;
@@ -53,7 +63,7 @@ export function threeServers() {
 
   beforeAll(async () => {
     // The recovered server is its own majority, and elects itself as soon as a heartbeat of the returned servers is late.
-    topology = { ...(await rangeDocument({ image: CONSUL })), ...STEADY_LEADER };
+    topology = { ...(await rangeDocument({ image: CONSUL })), ...STEADY_LEADER, ...settings };
     writeFileSync(file, serialiseTopology(topology));
     await bareHosts(topology);
     expect((await applyTo(topology)).summary.result).toBe('done');

@@ -12,7 +12,7 @@ import {
   statusOf,
   until,
 } from '../support/range.js';
-import { LOST, machineOf, threeServers } from './lost-servers.js';
+import { LOST, machineOf, raftFigure, threeServers } from './lost-servers.js';
 
 describe('three servers, of which two are gone', () => {
   const { file, topology, kept, loseQuorum } = threeServers();
@@ -43,18 +43,13 @@ describe('three servers, of which two are gone', () => {
 
   it('reject the lost servers when they return together', async () => {
     // If their term is ahead when the survivor hears from them, it follows their leader instead of adding them again.
-    const raft = (n: number, field: string) =>
-      rootScript(
-        topology(),
-        `docker0${n}`,
-        `docker exec consul0${n} consul info | sed -n 's/^\\s*${field} = //p'`,
-      );
-    const term = Number(await raft(1, 'term'));
+    const raft = (n: number, name: string) => raftFigure(topology(), n, name);
+    const term = await raft(1, 'term');
     await rootScript(topology(), 'docker01', 'docker pause consul01');
     await machineOf('docker02').start();
-    await until('their term is ahead', 120_000, async () => Number(await raft(2, 'term')) > term);
+    await until('their term is ahead', 120_000, async () => (await raft(2, 'term')) > term);
     await machineOf('docker03').start();
-    await until('they have a leader', 90_000, async () => Number(await raft(2, 'last_log_term')) > term);
+    await until('they have a leader', 90_000, async () => (await raft(2, 'last_log_term')) > term);
     await rootScript(topology(), 'docker01', 'docker unpause consul01');
     await until('they are back', 60_000, async () => (await returned()).length === 2);
     expect(await returned()).toEqual(LOST);

@@ -3,7 +3,7 @@
 import { hostOf } from '../../topology/index.js';
 import type { Topology } from '../../topology/types.js';
 import { addressOf, sameAddress } from '../../values/index.js';
-import type { Facts } from '../facts.js';
+import type { AgentFacts, Facts } from '../facts.js';
 import { type FoundServer, serversOn } from '../server-data.js';
 import { serverSide } from '../server-side.js';
 import { excludedServers } from './gone.js';
@@ -18,6 +18,9 @@ export interface Disruption {
   /** Those among them that may also load it after a restart. */
   readonly mixed: readonly FoundServer[];
 }
+
+const isReplicating = ({ leader, raft, diverged }: AgentFacts): boolean =>
+  leader !== '' && !raft?.stalled && diverged === undefined;
 
 function disruptionOf(
   topology: Topology,
@@ -46,16 +49,17 @@ function disruptionOf(
         !agent?.raft && (isReturned(agent?.leader) || !agent?.peers.some((peer) => isAt(leader, peer))),
     );
   if (hasTwoLeaders) return { returned, current, reverted, mixed: reverted };
-  if (agents.length === 0 || agents.some((one) => one.leader !== '' && !one.raft?.stalled)) return undefined;
+  if (agents.length === 0 || agents.some(isReplicating)) return undefined;
   // An unfinished recovery also explains why there is no leader.
   if (
     reverted.length === 0 &&
     (returned.length === 0 || current.some(({ container }) => container?.hasPeerList))
   )
     return undefined;
-  const proven = reverted.filter(({ agent }) => agent?.raft?.mixed);
+  const proven = reverted.filter(({ agent }) => agent?.raft?.mixed || agent?.diverged === 'mixed');
+  const isSuspected = proven.length > 0 || reverted.some(({ agent }) => agent?.diverged === 'snapshot');
   // The same snapshot can reach the other reverted servers at any moment.
-  const mixed = proven.length > 0 && reverted.length < agents.length ? reverted : proven;
+  const mixed = isSuspected && reverted.length < agents.length ? reverted : proven;
   return { returned, current, reverted, mixed };
 }
 

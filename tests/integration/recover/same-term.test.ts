@@ -1,0 +1,63 @@
+/** Lost servers that return with a leader of the same term as the recovered server's. */
+import { afterAll, describe, expect, it } from 'vitest';
+import { raftyard, rootScript, until } from '../support/range.js';
+import { LOST, machineOf, raftFigure, threeServers } from './lost-servers.js';
+
+const block = (action: '-I' | '-D', chain: 'INPUT' | 'OUTPUT'): string =>
+  `iptables ${action} ${chain} ! -${chain === 'INPUT' ? 'i' : 'o'} lo -p tcp --dport 8300 -j REJECT --reject-with tcp-reset`;
+
+describe.each([
+  ['all of its log', 10_240],
+  ['a snapshot', 4],
+])('a returned leader that has %s', (_, trailing) => {
+  const { file, topology, loseQuorum } = threeServers({ config: { raft_trailing_logs: trailing } });
+  const survivor = (script: string): Promise<string> => rootScript(topology(), 'docker01', script);
+  const raft = (n: number, name: string) => raftFigure(topology(), n, name);
+  afterAll(() => survivor(`${block('-D', 'INPUT')}; ${block('-D', 'OUTPUT')}; true`));
+
+  it('takes over the recovered server', async () => {
+    for (const n of [2, 3])
+      await rootScript(
+        topology(),
+        `docker0${n}`,
+        `docker exec consul0${n} consul snapshot save -stale /tmp/old`,
+      );
+    await loseQuorum();
+    expect(await raftyard('recover', file, '--yes', '--gone', ...LOST)).toMatchObject({ code: 0 });
+    await survivor(
+      `docker exec consul01 consul kv put after yes; ${block('-I', 'INPUT')}; ${block('-I', 'OUTPUT')}`,
+    );
+
+    const recovered = await raft(1, 'term');
+    await machineOf('docker02').start();
+    await until('their term is ahead', 120_000, async () => (await raft(2, 'term')) >= recovered);
+    await machineOf('docker03').start();
+    await until('they have a leader', 90_000, async () => (await raft(2, 'last_log_term')) >= recovered);
+    const theirs = await raft(2, 'term');
+    // Each start is one more election.
+    for (let term = recovered + 1; term <= theirs; term++) {
+      await survivor('docker restart consul01');
+      await until(`it leads in term ${term}`, 60_000, async () => (await raft(1, 'last_log_term')) === term);
+    }
+
+    await survivor(block('-D', 'INPUT'));
+    await until('it follows their leader', 60_000, async () =>
+      (await survivor('docker exec consul01 consul info')).includes('state = Follower'),
+    );
+    await survivor(block('-D', 'OUTPUT'));
+    expect([await raft(1, 'term'), await raft(1, 'last_log_term')]).toEqual([theirs, theirs]);
+    if (trailing === 4)
+      await until(
+        'it loads their snapshot',
+        60_000,
+        async () => (await raft(1, 'applied_index')) < (await raft(1, 'commit_index')),
+      );
+  }, 420_000);
+
+  it('is wiped, and the recovered server leads again with its own data', async () => {
+    const wiped = await raftyard('recover', file, '--yes');
+    expect(wiped.code, wiped.stdout + wiped.stderr).toBe(0);
+    expect(wiped.stdout).toContain('Restarts node1');
+    expect(await survivor('docker exec consul01 consul kv get after')).toBe('yes');
+  });
+});
