@@ -115,6 +115,17 @@ describe('hosts and the bootstrap flag', () => {
     expect(placed(await saved(app, file))).toEqual([...SERVERS, 'docker05 server']);
   });
 
+  it('have a menu that takes the very next key', async ({ page }) => {
+    const focused = await page.getByTestId('host-docker02').evaluate(async (host) => {
+      host.focus();
+      host.dispatchEvent(new MouseEvent('contextmenu', { bubbles: true }));
+      // React renders in a microtask, and a key can arrive right after it.
+      await Promise.resolve();
+      return host.ownerDocument.activeElement?.role;
+    });
+    expect(focused).toBe('menu');
+  });
+
   it('are reached by Tab, from a new host to its flag', async ({ app, file, page }) => {
     const keys = new Keyboard(app);
     const part = (id: string) => page.getByTestId(id);

@@ -201,6 +201,9 @@ interface PointMenuProps {
   readonly children: ReactNode;
 }
 
+/** The menu would take the focus only after its first frame, and a key pressed before that would close it and act on the item behind it. */
+const takeFocus = (menu: HTMLElement | null): void => menu?.focus({ preventScroll: true });
+
 /** Renders a menu at the pointer, or at the focused element if opened by keyboard; restores the focus on close. */
 export function PointMenu({ x, y, onClose, children }: PointMenuProps) {
   const before = useRef(document.activeElement);
@@ -226,7 +229,7 @@ export function PointMenu({ x, y, onClose, children }: PointMenuProps) {
       <Menu.Target>
         <span style={{ position: 'fixed', left: x, top: y, width: 1, height: 1 }} />
       </Menu.Target>
-      <Menu.Dropdown>{children}</Menu.Dropdown>
+      <Menu.Dropdown ref={takeFocus}>{children}</Menu.Dropdown>
     </Menu>
   );
 }
