@@ -6,12 +6,16 @@ import type { CheckStatus, LiveDatacenter, LiveEvent, LiveNode, LiveService, Liv
 
 type Draft = Omit<LiveEvent, 'at' | 'datacenter'>;
 
-function leaderEvent(before: LiveDatacenter, after: LiveDatacenter): Draft[] {
+function leaderEvent(before: LiveDatacenter, after: LiveDatacenter, memory: CheckMemory): Draft[] {
+  const isUnseen = before.staleSince !== null && before.lastLeader === null;
+  const keyOf = (node: string): string => JSON.stringify([before.name, node]);
+  for (const { name, container } of isUnseen ? before.nodes : [])
+    if (container === 'missing' || container === 'exited') memory.set(keyOf(name), 'unstarted');
   if (before.leader === after.leader) return [];
   if (after.leader === null)
     return before.leader === null ? [] : [{ kind: 'leader-lost', from: before.leader }];
-  // The first leader that we see may have been elected long ago.
-  if (before.staleSince !== null && before.lastLeader === null) return [];
+  // The first leader that we see may have been elected long ago, unless we have seen it down.
+  if (isUnseen && !memory.has(keyOf(after.leader))) return [];
   const from = before.leader ?? before.lastLeader;
   return from === null || from === after.leader
     ? [{ kind: 'leader-elected', to: after.leader }]
@@ -87,7 +91,7 @@ function checksOf(services: readonly LiveService[], datacenter: LiveDatacenter):
   return found;
 }
 
-/** The checks that are new and have not run yet, and those that have not passed since they failed. */
+/** New checks that have not run yet, agents that were down before the first answer, and checks that have not passed since they failed. */
 export type CheckMemory = Map<string, 'unstarted' | 'failed'>;
 /** A failed check that is deregistered never passes again. */
 const MAX_REMEMBERED = 10_000;
@@ -172,7 +176,7 @@ function datacenterEvents(
   const firstSight = old.staleSince !== null && old.nodes.every((node) => node.status === 'none');
   for (const node of now.nodes) drafts.push(...containerEvent(nodes.get(node.name), node));
   if (!firstSight) for (const node of now.nodes) drafts.push(...statusEvent(nodes.get(node.name), node));
-  drafts.push(...leaderEvent(old, now));
+  drafts.push(...leaderEvent(old, now, memory));
   if (!firstSight && old.raft !== null && now.raft !== null)
     for (const node of now.nodes) drafts.push(...voterEvent(nodes.get(node.name), node));
   const remaining = new Set(now.nodes.map(({ name }) => name));

@@ -110,6 +110,15 @@ describe('change events', () => {
     expect(story(leads(healthy(), ''), leads(healthy(), 'node2', 4000))).toEqual(['leader-elected node2']);
   });
 
+  it('the first answer shows an election only if its leader was seen down', () => {
+    const silent = (node1: 'missing' | 'running') => withContainers(emptyObservation(planned, 0), { node1 });
+    expect(story(silent('running'), healthy('node1'))).toEqual([]);
+    expect(story(silent('missing'), silent('running'), healthy('node1'))).toEqual([
+      'container-started node1',
+      'leader-elected node1',
+    ]);
+  });
+
   it('nodes fail, come back, leave and join', () => {
     const seen = healthy();
     expect(
