@@ -80,11 +80,14 @@ function shuffled(files: TestSpecification[], seed: number): TestSpecification[]
   return files.toSorted((a, b) => lotOf(a) - lotOf(b));
 }
 
+/** Without a seed in the configuration, Vitest draws one, which would shuffle every run. */
+const NO_SEED = -1;
+
 /** Vitest leaves the order of files to a custom sequencer, so this one must shuffle them for `--sequence.seed`. */
 class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const { seed } = this.ctx.config.sequence;
-    if (seed !== undefined) return shuffled(files, seed);
+    if (seed !== undefined && seed !== NO_SEED) return shuffled(files, seed);
     const ranked = (await super.sort(files)).map((file) => ({ file, rank: rankOf(file) }));
     return ranked.toSorted((a, b) => a.rank - b.rank).map(({ file }) => file);
   }
@@ -92,7 +95,7 @@ class LongFirst extends BaseSequencer {
 
 export default defineConfig({
   test: {
-    sequence: { sequencer: LongFirst },
+    sequence: { sequencer: LongFirst, seed: NO_SEED },
     tags: [{ name: 'further', description: 'A further case of a path that CI guards. CI leaves it out.' }],
     projects: [
       {
