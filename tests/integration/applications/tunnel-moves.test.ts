@@ -52,9 +52,8 @@ async function expectMoveWithoutOutage(...options: string[]): Promise<void> {
 
 /** Returns whether the caller's provider can read the answer to a call by name. */
 async function isCallReadable(): Promise<boolean> {
-  const call = `docker exec caller wget -qO- http://db.service.consul:${DB_PORT}/passwd`;
   const captured = await captureDuring(CALLER, async () =>
-    expect(await onRented(CALLER, call)).toContain('root:x'),
+    expect(await isCalled(CALLER, 'caller', 'db.service.consul', DB_PORT)).toBe(true),
   );
   return captured.includes('root:x');
 }
