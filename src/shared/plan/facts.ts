@@ -350,10 +350,10 @@ export interface AgentFacts {
     readonly voters: readonly { readonly id: string; readonly address: string }[];
   };
   /**
-   * Why it does not replicate from the returned leader that it names, although its log ends in that leader's term: its own `log` gives
-   * that leader no vote, or it has loaded a `snapshot` from before its last commit, which is `mixed` if that term has produced it.
+   * A returned leader has reached it, whatever their terms: it does not list that leader as a voter, or has loaded its snapshot. It is
+   * `mixed` if a restart would load that snapshot again.
    */
-  readonly diverged?: 'log' | 'snapshot' | 'mixed';
+  readonly diverged?: 'stalled' | 'mixed';
   /** Parts that are unknown although this version should report them; absent if there are none. */
   readonly unreported?: Unreported;
   /** Gossip encryption settings; absent if this Consul does not report them. */

@@ -7,21 +7,28 @@ const block = (action: '-I' | '-D', chain: 'INPUT' | 'OUTPUT'): string =>
   `iptables ${action} ${chain} ! -${chain === 'INPUT' ? 'i' : 'o'} lo -p tcp --dport 8300 -j REJECT --reject-with tcp-reset`;
 
 describe.each([
-  ['all of its log', 10_240],
-  ['a snapshot', 4],
-])('a returned leader that has %s', (_, trailing) => {
+  ['its whole log', 'none'],
+  ['a snapshot from before the loss', 'old'],
+  ['a new snapshot', 'new'],
+])('a returned leader that has %s', (_, snapshot) => {
+  const trailing = snapshot === 'none' ? 10_240 : 4;
   const { file, topology, loseQuorum } = threeServers({ config: { raft_trailing_logs: trailing } });
   const survivor = (script: string): Promise<string> => rootScript(topology(), 'docker01', script);
   const raft = (n: number, name: string) => raftFigure(topology(), n, name);
+  const saveSnapshots = () =>
+    Promise.all(
+      [2, 3].map((n) =>
+        rootScript(
+          topology(),
+          `docker0${n}`,
+          `docker exec consul0${n} consul snapshot save -stale /tmp/saved`,
+        ),
+      ),
+    );
   afterAll(() => survivor(`${block('-D', 'INPUT')}; ${block('-D', 'OUTPUT')}; true`));
 
   it('takes over the recovered server', async () => {
-    for (const n of [2, 3])
-      await rootScript(
-        topology(),
-        `docker0${n}`,
-        `docker exec consul0${n} consul snapshot save -stale /tmp/old`,
-      );
+    await saveSnapshots();
     await loseQuorum();
     expect(await raftyard('recover', file, '--yes', '--gone', ...LOST)).toMatchObject({ code: 0 });
     await survivor(
@@ -40,13 +47,14 @@ describe.each([
       await until(`it leads in term ${term}`, 60_000, async () => (await raft(1, 'last_log_term')) === term);
     }
 
+    if (snapshot === 'new') await saveSnapshots();
     await survivor(block('-D', 'INPUT'));
     await until('it follows their leader', 60_000, async () =>
       (await survivor('docker exec consul01 consul info')).includes('state = Follower'),
     );
     await survivor(block('-D', 'OUTPUT'));
     expect([await raft(1, 'term'), await raft(1, 'last_log_term')]).toEqual([theirs, theirs]);
-    if (trailing === 4)
+    if (snapshot !== 'none')
       await until(
         'it loads their snapshot',
         60_000,
@@ -54,10 +62,13 @@ describe.each([
       );
   }, 420_000);
 
-  it('is wiped, and the recovered server leads again with its own data', async () => {
+  it('is wiped, and the recovered server has its own data again, or the plan says that it may not', async () => {
     const wiped = await raftyard('recover', file, '--yes');
     expect(wiped.code, wiped.stdout + wiped.stderr).toBe(0);
     expect(wiped.stdout).toContain('Restarts node1');
-    expect(await survivor('docker exec consul01 consul kv get after')).toBe('yes');
+    expect((wiped.stdout + wiped.stderr).includes('may have overwritten part of the data')).toBe(
+      snapshot === 'new',
+    );
+    if (snapshot !== 'new') expect(await survivor('docker exec consul01 consul kv get after')).toBe('yes');
   });
 });

@@ -196,8 +196,8 @@ describe('servers that return after being abandoned and replaced', () => {
     const stalled = { leader: '192.0.2.2:8300', raft: { stalled: true, voters: [] } } as const;
     const mixed = { ...stalled, raft: { stalled: true, mixed: true, voters } } as const;
     const reverted = { leader: '', raft: { voters } };
-    const inTerm = (diverged: NonNullable<AgentFacts['diverged']>) => ({ leader: stalled.leader, diverged });
-    const [foreign, rewound, overwritten] = [inTerm('log'), inTerm('snapshot'), inTerm('mixed')];
+    const foreign = { leader: stalled.leader, diverged: 'stalled' } as const;
+    const overwritten = { ...foreign, diverged: 'mixed' } as const;
     const intact = { leader: '', raft: { voters: [] } };
     const withAgents = (from: Facts, ...agents: Partial<AgentFacts>[]): Facts =>
       [1, 4, 5].reduce((all, n, at) => saying(all, `docker0${n}`, agents[at] ?? {}), from);
@@ -214,8 +214,6 @@ describe('servers that return after being abandoned and replaced', () => {
       ['a second one is about to get it', back, [mixed, stalled, intact], '12345', '1423', '', false],
       ['one follows two leaders', back, [{}, { leader: stalled.leader }, {}], '12345', '423', '', true],
       ['two follow them in their own term', back, [foreign, foreign, intact], '12345', '23', '14', true],
-      ['one has their snapshot in its own term', back, [rewound, intact, intact], '12345', '123', '', true],
-      ['all have an older snapshot of theirs', back, [rewound, rewound, rewound], '12345', '23', '145', true],
       ['one is mixed in its own term', back, [overwritten, foreign, foreign], '12345', '123', '45', true],
       ['all have mixed data', back, [mixed, mixed, mixed], '12345', '23', '145', true],
       ['they have gone again', recorded, [reverted, reverted, intact], '145', '', '14', true],

@@ -8,9 +8,10 @@ describe.each(VERSIONS)('a server of Consul %s', (version) => {
   const api = consulApi(connectionTo(version, 'plain'));
   const behind = { term: 8, lastLogTerm: 7, lastIndex: 160 };
 
-  it('reports the terms of its log and its snapshot', async () => {
+  it('reports its last commit, and the terms of its log and its snapshot', async () => {
     const number = expect.any(Number);
     expect((await api.self()).raft).toMatchObject({
+      commitIndex: number,
       lastLogTerm: number,
       snapshotTerm: number,
       snapshotIndex: number,

@@ -57,9 +57,8 @@ function disruptionOf(
   )
     return undefined;
   const proven = reverted.filter(({ agent }) => agent?.raft?.mixed || agent?.diverged === 'mixed');
-  const isSuspected = proven.length > 0 || reverted.some(({ agent }) => agent?.diverged === 'snapshot');
   // The same snapshot can reach the other reverted servers at any moment.
-  const mixed = isSuspected && reverted.length < agents.length ? reverted : proven;
+  const mixed = proven.length > 0 && reverted.length < agents.length ? reverted : proven;
   return { returned, current, reverted, mixed };
 }
 
