@@ -29,23 +29,31 @@ describe.each([
 
   it('takes over the recovered server', async () => {
     await saveSnapshots();
+    await survivor('docker exec consul01 consul kv put before yes');
+    const first = await raft(1, 'term');
     await loseQuorum();
     expect(await raftyard('recover', file, '--yes', '--gone', ...LOST)).toMatchObject({ code: 0 });
     await survivor(
       `docker exec consul01 consul kv put after yes; ${block('-I', 'INPUT')}; ${block('-I', 'OUTPUT')}`,
     );
 
-    const recovered = await raft(1, 'term');
-    await machineOf('docker02').start();
-    await until('their term is ahead', 120_000, async () => (await raft(2, 'term')) >= recovered);
-    await machineOf('docker03').start();
-    await until('they have a leader', 90_000, async () => (await raft(2, 'last_log_term')) >= recovered);
-    const theirs = await raft(2, 'term');
-    // Each start is one more election.
-    for (let term = recovered + 1; term <= theirs; term++) {
-      await survivor('docker restart consul01');
-      await until(`it leads in term ${term}`, 60_000, async () => (await raft(1, 'last_log_term')) === term);
-    }
+    await Promise.all(LOST.map((name) => machineOf(name).start()));
+    const elected = async (n: number, after: number): Promise<number> => {
+      await until(
+        `docker0${n} has a new leader`,
+        90_000,
+        async () => (await raft(n, 'last_log_term')) > after,
+      );
+      return await raft(n, 'last_log_term');
+    };
+    const restart = (n: number) => rootScript(topology(), `docker0${n}`, `docker restart -t 0 consul0${n}`);
+    let [ours, theirs] = [await raft(1, 'term'), await elected(2, first)];
+    // Each restart is one more election. Theirs must be the last: a leader whose calls have long failed sends its heartbeats too rarely.
+    do {
+      for (; ours <= theirs; ours = await elected(1, ours)) await restart(1);
+      await Promise.all([2, 3].map(restart));
+      theirs = await elected(2, theirs);
+    } while (theirs !== ours);
 
     if (snapshot === 'new') await saveSnapshots();
     await survivor(block('-D', 'INPUT'));
@@ -60,7 +68,7 @@ describe.each([
         60_000,
         async () => (await raft(1, 'applied_index')) < (await raft(1, 'commit_index')),
       );
-  }, 420_000);
+  }, 600_000);
 
   it('is wiped, and the recovered server has its own data again, or the plan says that it may not', async () => {
     const wiped = await raftyard('recover', file, '--yes');

@@ -79,7 +79,10 @@ describe.concurrent('a server that a returned leader has reached', () => {
     const connector = {
       connect: async () => ({ connection, release: () => undefined }),
     } as unknown as HostConnector;
-    const docker01 = { ...marked, agent: { ...marked.agent, leader: returned, raft: undefined, ...agent } };
+    const docker01 = {
+      ...marked,
+      agent: { ...marked.agent, leader: returned, raft: undefined, ...agent },
+    } as unknown;
     const found = await withSecondLeaders(topology, { ...lost, docker01 } as Facts, { connector });
     return found['docker01'] as ReachableFacts;
   }
