@@ -350,7 +350,7 @@ export interface AgentFacts {
     readonly voters: readonly { readonly id: string; readonly address: string }[];
   };
   /**
-   * A returned leader has reached it, whatever their terms: it does not list that leader as a voter, or has loaded its snapshot. It is
+   * It follows a returned leader that it does not list as a voter, or has loaded the snapshot of one; the terms may be equal. It is
    * `mixed` if a restart would load that snapshot again.
    */
   readonly diverged?: 'stalled' | 'mixed';

@@ -39,7 +39,7 @@ async function followsStranger(
 
 /**
  * Returns whether a restart would load the current snapshot again. Raft takes the one with the highest term and index, and names its
- * folder `TERM-INDEX-TIME`.
+ * folder `TERM-INDEX-TIME`. An equal one proves nothing, because a leader may send its snapshot twice.
  * @throws RaftyardError docker-failed if the snapshots cannot be listed
  */
 async function loadsSnapshotAgain(

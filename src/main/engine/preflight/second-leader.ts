@@ -24,7 +24,7 @@ function watchLeader({ connection, container, signal, isReturned }: Subject): Pr
   return pollUntil({ ...HEARTBEATS, signal }, () => readLeader(api), isReturned);
 }
 
-/** Returns the facts in which such servers name the returned leader, and say how they have diverged. One that cannot be read gets a gap. */
+/** Returns the facts with the returned leader that each server follows, and how it has diverged. A server that cannot be read gets a gap. */
 export async function withSecondLeaders(
   topology: Topology,
   facts: Facts,
