@@ -25,7 +25,7 @@ describe.each([
         ),
       ),
     );
-  afterAll(() => survivor(`${block('-D', 'INPUT')}; ${block('-D', 'OUTPUT')}; true`));
+  afterAll(() => survivor(`${block('-D', 'INPUT')} || true; ${block('-D', 'OUTPUT')} || true`));
 
   it('takes over the recovered server', async () => {
     await saveSnapshots();
@@ -56,11 +56,11 @@ describe.each([
     } while (theirs !== ours);
 
     if (snapshot === 'new') await saveSnapshots();
+    // Its own calls stay blocked, because one that is still being retried would depose their leader.
     await survivor(block('-D', 'INPUT'));
     await until('it follows their leader', 60_000, async () =>
       (await survivor('docker exec consul01 consul info')).includes('state = Follower'),
     );
-    await survivor(block('-D', 'OUTPUT'));
     expect([await raft(1, 'term'), await raft(1, 'last_log_term')]).toEqual([theirs, theirs]);
     if (snapshot !== 'none')
       await until(
