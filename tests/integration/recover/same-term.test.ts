@@ -30,14 +30,18 @@ describe.each([
   it('takes over the recovered server', async () => {
     await saveSnapshots();
     await survivor('docker exec consul01 consul kv put before yes');
-    const first = await raft(1, 'term');
     await loseQuorum();
     expect(await raftyard('recover', file, '--yes', '--gone', ...LOST)).toMatchObject({ code: 0 });
     await survivor(
       `docker exec consul01 consul kv put after yes; ${block('-I', 'INPUT')}; ${block('-I', 'OUTPUT')}`,
     );
 
-    await Promise.all(LOST.map((name) => machineOf(name).start()));
+    // Raft would join the two logs where an index has the same term in both. So this one is far longer, and theirs skips its term.
+    await survivor(`curl -fsS -X PUT -d x 'http://127.0.0.1:8500/v1/kv/filler/[1-200]'`);
+    const recovered = await raft(1, 'term');
+    await machineOf('docker02').start();
+    await until('their term is ahead', 120_000, async () => (await raft(2, 'term')) > recovered);
+    await machineOf('docker03').start();
     const elected = async (n: number, after: number): Promise<number> => {
       await until(
         `docker0${n} has a new leader`,
@@ -47,7 +51,7 @@ describe.each([
       return await raft(n, 'last_log_term');
     };
     const restart = (n: number) => rootScript(topology(), `docker0${n}`, `docker restart -t 0 consul0${n}`);
-    let [ours, theirs] = [await raft(1, 'term'), await elected(2, first)];
+    let [ours, theirs] = [recovered, await elected(2, recovered)];
     // Each restart is one more election. Theirs must be the last: a leader whose calls have long failed sends its heartbeats too rarely.
     do {
       for (; ours <= theirs; ours = await elected(1, ours)) await restart(1);
