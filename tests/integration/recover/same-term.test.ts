@@ -38,6 +38,10 @@ describe.each([
 
     // Raft would join the two logs where an index has the same term in both. So this one is far longer, and theirs skips its term.
     await survivor(`curl -fsS -X PUT -d x 'http://127.0.0.1:8500/v1/kv/filler/[1-200]'`);
+    // Raft keeps the two latest snapshots, so beside two of its own it would delete an older one unread.
+    await survivor(
+      `docker exec consul01 sh -c 'cd /consul/data/raft/snapshots && ls -t | tail -n +2 | xargs rm -rf'`,
+    );
     const recovered = await raft(1, 'term');
     await machineOf('docker02').start();
     await until('their term is ahead', 120_000, async () => (await raft(2, 'term')) > recovered);
