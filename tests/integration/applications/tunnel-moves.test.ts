@@ -6,6 +6,7 @@ import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { joinHosts } from '../../../src/shared/features/inventory/join-hosts.js';
 import { reaches } from '../../../src/shared/values/index.js';
 import { lostDuring, OutsideOperator, SOON, saying } from '../support/at-providers.js';
+import { hasFailover } from '../support/failover.js';
 import { serving } from '../support/internet.js';
 import {
   admit,
@@ -43,10 +44,15 @@ const agentStarts = () =>
     ),
   );
 
+/** Expects that restarts of agents have lost no call. A CoreDNS without failover passes on their failed answers. */
+async function expectNoLoss(host: string, { lost, unresolved }: { lost: number; unresolved: number }) {
+  expect(lost).toBe((await hasFailover(operator.topology, host)) ? 0 : unresolved);
+}
+
 /** Applies the document while a container calls a service with two instances, and one with a single instance. */
 async function expectMoveWithoutOutage(...options: string[]): Promise<void> {
   const database = () => lostDuring(CALLER, 'db', DB_PORT, () => operator.apply(...options));
-  expect(await lostDuring(CALLER, 'web', WEB_PORT, database)).toMatchObject({ lost: 0 });
+  await expectNoLoss(CALLER, await lostDuring(CALLER, 'web', WEB_PORT, database));
   await operator.expectNoChange();
 }
 
@@ -186,7 +192,7 @@ it.skipIf(!reaches(consulVersion(), '1.9.0'))(
     }));
     operator.write(joinHosts(operator.document, joining));
     expect(operator.topology.tunnel).toBe(true);
-    expect(await lostDuring(HOME, 'db', DB_PORT, () => operator.apply())).toMatchObject({ lost: 0 });
+    await expectNoLoss(HOME, await lostDuring(HOME, 'db', DB_PORT, () => operator.apply()));
     await operator.expectNoChange();
     await onRented(THIRD, serving('caller', '--stop-timeout 0'));
     await untilCalled(THIRD, 'db', DB_PORT);

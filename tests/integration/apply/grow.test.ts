@@ -2,11 +2,11 @@
 
 import { afterAll, beforeAll, beforeEach, expect, it } from 'vitest';
 import { preparePracticeHosts } from '../../../src/main/range/index.js';
-import { resolverName } from '../../../src/shared/capabilities/dns/desired/resolver.js';
 import { joinHosts } from '../../../src/shared/features/inventory/join-hosts.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { withSteadyLeader } from '../../support/shortcuts.js';
 import { Operator } from '../export/by-readme.js';
+import { hasFailover } from '../support/failover.js';
 import { serving } from '../support/internet.js';
 import { namesFound, STOP_OUTSIDE, startOutside } from '../support/names.js';
 import { bareHosts, CONSUL, firstNodes, range, rangeDocument, rootScript, until } from '../support/range.js';
@@ -113,11 +113,7 @@ it('restarts no agent for the third host', { timeout: GROWING_MS }, async () => 
 });
 
 it('has lost no request', async ({ skip }) => {
-  const environment = await on(
-    FIRST,
-    `docker inspect -f '{{.Config.Env}}' ${resolverName(operator.topology.id)}`,
-  );
-  if (environment.includes('-unavailable')) skip('this CoreDNS cannot fall back to a last answer');
+  if (!(await hasFailover(operator.topology, FIRST))) skip('this CoreDNS cannot fall back to a last answer');
   for (const host of [FIRST, SECOND]) {
     const outcomes = await outcomesOn(host);
     expect(outcomes.filter((outcome) => outcome !== 'reached')).toEqual([]);

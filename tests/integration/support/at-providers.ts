@@ -3,7 +3,7 @@ import { expect, vi } from 'vitest';
 import { Operator } from '../export/by-readme.js';
 import { type GroupRule, leaveProviders, moveToProviders, natAddress, operator } from './providers.js';
 import { bareHosts, CONSUL, RESTART_DOCKER, range } from './range.js';
-import { HOSTS, isCalled, onRented } from './rented.js';
+import { callByName, HOSTS, onRented } from './rented.js';
 import { installWireguardGo, offerTools, removeWireguard } from './wireguard.js';
 
 export const SOON = { timeout: 180_000, interval: 1000 };
@@ -82,13 +82,15 @@ export class OutsideOperator extends Operator {
   }
 }
 
-/** Calls a service from the container `caller` while `work` runs, and counts the calls that fail or take over three seconds. */
+/** Calls a service from the container `caller` while `work` runs, and counts the calls that fail or take over three seconds, and those among them that found no address. */
 export async function lostDuring(host: string, service: string, port: number, work: () => Promise<unknown>) {
-  const count = { sent: 0, lost: 0 };
+  const count = { sent: 0, lost: 0, unresolved: 0 };
   let isOver = false;
   const calling = (async () => {
     for (; !isOver; count.sent++) {
-      if (!(await isCalled(host, 'caller', `${service}.service.consul`, port))) count.lost++;
+      const outcome = await callByName(host, 'caller', `${service}.service.consul`, port);
+      if (outcome !== 'answered') count.lost++;
+      if (outcome === 'unresolved') count.unresolved++;
       await onRented(host, 'sleep 0.3');
     }
   })();
@@ -96,7 +98,9 @@ export async function lostDuring(host: string, service: string, port: number, wo
     isOver = true;
   });
   await calling;
-  process.stdout.write(`${service}: ${count.lost} of ${count.sent} calls lost\n`);
+  process.stdout.write(
+    `${service}: ${count.lost} of ${count.sent} calls lost, ${count.unresolved} at the lookup\n`,
+  );
   expect(count.sent).toBeGreaterThan(3);
   return count;
 }

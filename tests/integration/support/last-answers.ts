@@ -1,10 +1,10 @@
 /** Asks a host for a name's last answer. */
 import { askDns } from '../../../src/main/consul/dns.js';
 import { LAST_ANSWER_ADDRESSES } from '../../../src/shared/capabilities/dns/desired/last-answers.js';
-import { resolverName } from '../../../src/shared/capabilities/dns/desired/resolver.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { hasFailover } from './failover.js';
 import { namesFound } from './names.js';
-import { onHost, rootScript } from './range.js';
+import { onHost } from './range.js';
 
 /** Returns the addresses in a host's zone, as its CoreDNS has loaded it. */
 export async function inZone(topology: Topology, host: string, name: string): Promise<string[]> {
@@ -15,10 +15,5 @@ export async function inZone(topology: Topology, host: string, name: string): Pr
 
 /** Returns what a container finds. CoreDNS 1.8 serves the zone, but cannot fall back to it, so there the zone itself is asked. */
 export async function lastAnswerOn(topology: Topology, host: string, name: string): Promise<string[]> {
-  const environment = await rootScript(
-    topology,
-    host,
-    `docker inspect -f '{{.Config.Env}}' ${resolverName(topology.id)}`,
-  );
-  return await (environment.includes('-unavailable') ? inZone : namesFound)(topology, host, name);
+  return await ((await hasFailover(topology, host)) ? namesFound : inZone)(topology, host, name);
 }

@@ -80,17 +80,22 @@ export async function expectNoChange(topology: Topology, secrets: ClusterSecrets
   expect(plan.steps.filter(changesHost).map(({ title }) => english(title))).toEqual([]);
 }
 
-/** Returns whether a container gets a page from a service by its name. BusyBox in some images resolves names only with nslookup. */
-export async function isCalled(
+/** Requests a page from a service by its name, in a container. BusyBox in some images resolves names only with nslookup. */
+export async function callByName(
   host: string,
   container: string,
   name: string,
   port: number,
-): Promise<boolean> {
-  const address = `$(nslookup -type=a ${name} | sed -n "s/^Address: *\\([0-9.]*\\)$/\\1/p" | head -n 1)`;
-  const request = `timeout 3 wget -qO- http://${address}:${port}/passwd`;
-  return (await onRented(host, `docker exec ${container} sh -c '${request}' || true`)).includes('root');
+): Promise<'answered' | 'unresolved' | 'unanswered'> {
+  const request = `address=$(nslookup -type=a ${name} | sed -n "s/^Address: *\\([0-9.]*\\)$/\\1/p" | head -n 1)
+    if [ -z "$address" ]; then echo unresolved; else timeout 3 wget -qO- http://$address:${port}/passwd; fi`;
+  const output = await onRented(host, `docker exec ${container} sh -c '${request}' || true`);
+  if (output === 'unresolved') return output;
+  return output.includes('root') ? 'answered' : 'unanswered';
 }
+
+export const isCalled = async (...call: Parameters<typeof callByName>): Promise<boolean> =>
+  (await callByName(...call)) === 'answered';
 
 const withIpv6 = (address: string): string =>
   `sysctl -qw net.ipv6.conf.lo.disable_ipv6=0 net.ipv6.conf.eth0.disable_ipv6=0; ip addr replace ${address}/64 dev eth0 nodad`;
