@@ -6,7 +6,7 @@ import type { CheckStatus, LiveDatacenter, LiveEvent, LiveNode, LiveService, Liv
 
 type Draft = Omit<LiveEvent, 'at' | 'datacenter'>;
 
-function leaderEvent(before: LiveDatacenter, after: LiveDatacenter, memory: CheckMemory): Draft[] {
+function leaderEvent(before: LiveDatacenter, after: LiveDatacenter, memory: EventMemory): Draft[] {
   const isUnseen = before.staleSince !== null && before.lastLeader === null;
   const keyOf = (node: string): string => JSON.stringify([before.name, node]);
   for (const { name, container } of isUnseen ? before.nodes : [])
@@ -92,7 +92,7 @@ function checksOf(services: readonly LiveService[], datacenter: LiveDatacenter):
 }
 
 /** New checks that have not run yet, agents that were down before the first answer, and checks that have not passed since they failed. */
-export type CheckMemory = Map<string, 'unstarted' | 'failed'>;
+export type EventMemory = Map<string, 'unstarted' | 'failed'>;
 /** A failed check that is deregistered never passes again. */
 const MAX_REMEMBERED = 10_000;
 
@@ -100,7 +100,7 @@ const MAX_REMEMBERED = 10_000;
  * A new check is no failure before its first run, and its first pass no recovery. A failed check recovers when it passes, also after a
  * warning, or after a restart of its agent has taken it out of the catalog.
  */
-function checkEvents(before: Map<string, Check>, after: Map<string, Check>, memory: CheckMemory): Draft[] {
+function checkEvents(before: Map<string, Check>, after: Map<string, Check>, memory: EventMemory): Draft[] {
   const events: Draft[] = [];
   for (const key of before.keys()) if (memory.get(key) === 'unstarted' && !after.has(key)) memory.delete(key);
   for (const [key, { status, output, ...what }] of after) {
@@ -162,7 +162,7 @@ function datacenterEvents(
   after: LiveState,
   old: LiveDatacenter,
   now: LiveDatacenter,
-  memory: CheckMemory,
+  memory: EventMemory,
 ): Draft[] {
   const drafts: Draft[] = [];
   if (old.staleSince === null && now.staleSince !== null)
@@ -231,7 +231,7 @@ function wanEvents(before: LiveState, after: LiveState): LiveEvent[] {
 export function diffLive(
   before: LiveState | null,
   after: LiveState,
-  memory: CheckMemory = new Map(),
+  memory: EventMemory = new Map(),
 ): LiveEvent[] {
   if (before === null) return [];
   const within = after.datacenters.flatMap((now) => {

@@ -3,7 +3,7 @@
 export * from './alerts.js';
 export * from './cluster-summary.js';
 export * from './coordinates.js';
-export { type CheckMemory, diffLive } from './diff.js';
+export { diffLive, type EventMemory } from './diff.js';
 export * from './flaps.js';
 export * from './keys.js';
 export * from './lookup.js';

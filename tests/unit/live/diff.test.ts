@@ -8,8 +8,8 @@ import {
   updateServer,
 } from '../../../src/shared/live/evidence.js';
 import {
-  type CheckMemory,
   diffLive,
+  type EventMemory,
   type LiveState,
   type LiveStatus,
   type ObservedCheck,
@@ -49,7 +49,7 @@ const statuses = (seen: Evidence, status: Record<string, LiveStatus>, now = 3000
 /** Returns the kinds of events for a sequence of states. */
 function story(...states: readonly Evidence[]): string[] {
   let before: LiveState | null = null;
-  const memory: CheckMemory = new Map();
+  const memory: EventMemory = new Map();
   return states.flatMap((state) => {
     const after: LiveState = liveStateOf(state, before);
     const events = diffLive(before, after, memory);

@@ -2,8 +2,8 @@
 import { servicesOf } from '../../../shared/live/datacenter.js';
 import { type Evidence, lastKnown } from '../../../shared/live/evidence.js';
 import {
-  type CheckMemory,
   checkKey,
+  type EventMemory,
   type LiveEvent,
   type LiveState,
   type ObservedCheck,
@@ -28,7 +28,7 @@ function eventsOf(
   datacenter: string,
   before: Observation,
   after: Observation,
-  memory: CheckMemory,
+  memory: EventMemory,
 ): LiveEvent[] {
   const [were, are] = [checksIn(before, datacenter), checksIn(after, datacenter)];
   const critical = [...were, ...are].filter(
@@ -52,7 +52,7 @@ export class BackgroundEvents {
   /** The last reading in which each datacenter answered. A reading without an answer knows no members, which is no change. */
   readonly #answered = new Map<string, Observation>();
   readonly #silent = new Set<string>();
-  readonly #checks: CheckMemory = new Map();
+  readonly #memory: EventMemory = new Map();
 
   /** Returns the events since the previous reading. */
   next(state: LiveState, evidence: Evidence): LiveEvent[] {
@@ -62,7 +62,7 @@ export class BackgroundEvents {
       const change = { at: state.asOf, datacenter, from: before.state.asOf };
       if (answering.includes(datacenter)) {
         if (this.#silent.delete(datacenter)) events.push({ ...change, kind: 'fresh' });
-        events.push(...eventsOf(datacenter, before, { state, evidence }, this.#checks));
+        events.push(...eventsOf(datacenter, before, { state, evidence }, this.#memory));
       } else if (!this.#silent.has(datacenter)) {
         this.#silent.add(datacenter);
         events.push({ ...change, kind: 'stale' });

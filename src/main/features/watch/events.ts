@@ -1,6 +1,6 @@
 /** Finds the events between two readings of a cluster. */
 import { type DatacenterEvidence, type Evidence, lastKnown } from '../../../shared/live/evidence.js';
-import { type CheckMemory, diffLive, type LiveEvent, type LiveState } from '../../../shared/live/index.js';
+import { diffLive, type EventMemory, type LiveEvent, type LiveState } from '../../../shared/live/index.js';
 import { checksOf, membersOf } from '../../../shared/live/sight.js';
 import { gapOf, type Reading } from '../../../shared/reading.js';
 
@@ -23,7 +23,7 @@ const FROM_CHECKS: ReadonlySet<LiveEvent['kind']> = new Set([
 export function eventsBetween(
   before: { readonly state: LiveState | null; readonly evidence: Evidence | undefined },
   after: { readonly state: LiveState; readonly evidence: Evidence },
-  memory: CheckMemory,
+  memory: EventMemory,
 ): LiveEvent[] {
   return diffLive(before.state, after.state, memory).filter(({ kind, datacenter }) => {
     // A recovery follows a failure that was seen.

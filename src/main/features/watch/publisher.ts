@@ -1,7 +1,7 @@
 /** Turns evidence into live states and events, at a limited rate. */
 import { answers, type Evidence, failureOf, isPending } from '../../../shared/live/evidence.js';
 import type { HostEvents } from '../../../shared/live/host-events.js';
-import type { CheckMemory, LiveEvent, LiveState, NodeMetrics } from '../../../shared/live/index.js';
+import type { EventMemory, LiveEvent, LiveState, NodeMetrics } from '../../../shared/live/index.js';
 import { NameMemory } from '../../../shared/live/names/memory.js';
 import { checksOf, membersOf } from '../../../shared/live/sight.js';
 import { hasChanged, liveStateSteps } from '../../../shared/live/state.js';
@@ -69,7 +69,7 @@ export class StatePublisher {
   /** That of the latest live state. */
   #earlier: Evidence | undefined;
   /** See {@link eventsBetween}. */
-  readonly #checks: CheckMemory = new Map();
+  readonly #memory: EventMemory = new Map();
   #running = false;
   #timer: NodeJS.Timeout | undefined;
   #quiet: NodeJS.Timeout | undefined;
@@ -166,7 +166,7 @@ export class StatePublisher {
     ) {
       this.#emittedAt = now;
       this.#latest = after;
-      const events = [...eventsBetween(before, { state: after, evidence: seen }, this.#checks), ...ofHosts];
+      const events = [...eventsBetween(before, { state: after, evidence: seen }, this.#memory), ...ofHosts];
       if (events.length > 0) this.handlers.onEvents(events);
       this.handlers.onState(after);
     }
