@@ -245,6 +245,7 @@ describe('after Docker failed to restart them, the watchdog', () => {
     ['starts nothing while Raftyard holds its lock', { files: { [`${lockPath(CLUSTER)}/holder`]: '' } }, ''],
     ['starts nothing during an unfinished change', { files: { [`${RECORD}.open`]: '' } }, ''],
     ['waits for the end of a pause', { seconds: 32, files: { [pause]: '9\n' } }, both(30)],
+    ['does not wait for a process that its last job has left', { stubs: { docker: `sleep 5 >/dev/null 2>&1 &\n${DOCKER}` } }, both(0)],
     ['starts nothing if it cannot inspect them', { stubs: failing('*RestartPolicy*') }, ''],
     ['repeats a refused start', { seconds: 42, files: later(24, { '/run/mended': '' }), stubs: failing(`'start agent'`, '[ ! -e /run/mended ]') }, `${ONLY_REGISTRAR}, 40: start agent`],
   ])('%s', async (_, state, expected) => {
