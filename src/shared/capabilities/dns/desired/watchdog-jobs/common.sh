@@ -28,9 +28,11 @@ if_allowed() (
   if read -r end 2>/dev/null <"$pause_file" && [ "$now" -lt "$end" ]; then exit "$not_now"; fi
   [ ! -d "$restart_home" ] || flock -ns 8 8<"$restart_home" || exit "$not_now"
   systemctl is-active -q docker.service || exit "$not_now"
-  # A process substitution can outlive the command, and would keep the lock from the next one.
-  trap 'flock -u 9' EXIT
   "$@"
+  code=$?
+  # A process substitution can outlive the command, and would keep the lock. No trap: after a signal, a child may still be at work.
+  flock -u 9
+  exit "$code"
 ) 9>>"$lock_file"
 
 # Starts no process.
