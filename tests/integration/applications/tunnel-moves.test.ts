@@ -28,6 +28,8 @@ const [HOME, CALLER, THIRD] = ['docker01', 'docker02', 'docker03'];
 const [DB_PORT, WEB_PORT] = [5432, 8080];
 const WITHOUT_TUNNEL: readonly GroupRule[] = [...CONSUL_PORTS, `tcp/${DB_PORT}`, `tcp/${WEB_PORT}`];
 const TUNNEL: readonly GroupRule[] = ['udp/51871'];
+/** A CoreDNS without failover passes on the failed answers of a server that restarts. */
+const FAILED_LOOKUPS_PER_RESTART = 3;
 const LONG = 1_200_000;
 const RELEASE = process.env['RAFTYARD_TEST_RELEASE'];
 
@@ -44,15 +46,14 @@ const agentStarts = () =>
     ),
   );
 
-/** Expects that restarts of agents have lost no call. A CoreDNS without failover passes on their failed answers. */
-async function expectNoLoss(host: string, { lost, unresolved }: { lost: number; unresolved: number }) {
-  expect(lost).toBe((await hasFailover(operator.topology, host)) ? 0 : unresolved);
-}
-
 /** Applies the document while a container calls a service with two instances, and one with a single instance. */
 async function expectMoveWithoutOutage(...options: string[]): Promise<void> {
   const database = () => lostDuring(CALLER, 'db', DB_PORT, () => operator.apply(...options));
-  await expectNoLoss(CALLER, await lostDuring(CALLER, 'web', WEB_PORT, database));
+  const { lost, unresolved } = await lostDuring(CALLER, 'web', WEB_PORT, database);
+  const excused = (await hasFailover(operator.topology, CALLER))
+    ? 0
+    : FAILED_LOOKUPS_PER_RESTART * HOSTS.length;
+  expect(lost).toBe(Math.min(unresolved, excused));
   await operator.expectNoChange();
 }
 
@@ -192,7 +193,7 @@ it.skipIf(!reaches(consulVersion(), '1.9.0'))(
     }));
     operator.write(joinHosts(operator.document, joining));
     expect(operator.topology.tunnel).toBe(true);
-    await expectNoLoss(HOME, await lostDuring(HOME, 'db', DB_PORT, () => operator.apply()));
+    expect(await lostDuring(HOME, 'db', DB_PORT, () => operator.apply())).toMatchObject({ lost: 0 });
     await operator.expectNoChange();
     await onRented(THIRD, serving('caller', '--stop-timeout 0'));
     await untilCalled(THIRD, 'db', DB_PORT);
