@@ -1,12 +1,14 @@
 /** Completes the facts that depend on several hosts of a datacenter. */
 import { desiredNodes, primaryDatacenter, READ_TOKEN } from '../../../shared/desired/index.js';
 import { groupBy } from '../../../shared/group-by.js';
+import { formerAddress } from '../../../shared/plan/cluster/addresses.js';
 import { leadershipOf } from '../../../shared/plan/cluster/leadership.js';
 import type { Facts, Unread } from '../../../shared/plan/facts.js';
+import { existingContainer } from '../../../shared/plan/host/compare.js';
 import { aclSeen, tokensSeen } from '../../../shared/plan/security/seen.js';
 import type { Gap } from '../../../shared/reading.js';
 import { msg } from '../../../shared/text/index.js';
-import { allNodes } from '../../../shared/topology/index.js';
+import { allNodes, hostOf } from '../../../shared/topology/index.js';
 import type { Host, Topology } from '../../../shared/topology/types.js';
 import { addressOf, sameAddress } from '../../../shared/values/index.js';
 import { withUnread } from './reads.js';
@@ -28,18 +30,17 @@ export const awaitingReplication = (topology: Topology, facts: Facts): readonly 
  * settings, so nobody was asked if the server that the others name did not yet know that it leads.
  */
 export function readAcrossElection(topology: Topology, facts: Facts): readonly Host[] {
-  const servers = allNodes(topology).flatMap(({ host, datacenter }) => {
-    const found = facts[host.name];
-    return found?.reachable === true && found.agent?.server === true
-      ? [{ host, datacenter: datacenter.name, agent: found.agent }]
-      : [];
+  const servers = desiredNodes(topology).flatMap((node) => {
+    const found = facts[node.host];
+    if (found?.reachable !== true || found.agent?.server !== true) return [];
+    const address = formerAddress(node, existingContainer(node, found)) ?? node.advertise;
+    return [{ host: node.host, datacenter: node.datacenter, leader: addressOf(found.agent.leader), address }];
   });
   return [...groupBy(servers, ({ datacenter }) => datacenter).values()].flatMap((all) => {
-    const names = (leader: string, { advertise }: Host): boolean => sameAddress(addressOf(leader), advertise);
     const isTorn =
-      !all.some(({ agent, host }) => names(agent.leader, host)) &&
-      all.some(({ agent }) => all.some(({ host }) => names(agent.leader, host)));
-    return isTorn ? all.map(({ host }) => host) : [];
+      !all.some(({ leader, address }) => sameAddress(leader, address)) &&
+      all.some(({ leader }) => all.some(({ address }) => sameAddress(leader, address)));
+    return isTorn ? all.map(({ host }) => hostOf(topology, host)) : [];
   });
 }
 
