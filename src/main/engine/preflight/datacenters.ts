@@ -1,7 +1,7 @@
 /** Completes the facts that depend on several hosts of a datacenter. */
 import { desiredNodes, primaryDatacenter, READ_TOKEN } from '../../../shared/desired/index.js';
 import { groupBy } from '../../../shared/group-by.js';
-import { formerAddress } from '../../../shared/plan/cluster/addresses.js';
+import { currentAddress } from '../../../shared/plan/cluster/addresses.js';
 import { leadershipOf } from '../../../shared/plan/cluster/leadership.js';
 import type { Facts, Unread } from '../../../shared/plan/facts.js';
 import { existingContainer } from '../../../shared/plan/host/compare.js';
@@ -33,7 +33,7 @@ export function readAcrossElection(topology: Topology, facts: Facts): readonly H
   const servers = desiredNodes(topology).flatMap((node) => {
     const found = facts[node.host];
     if (found?.reachable !== true || found.agent?.server !== true) return [];
-    const address = formerAddress(node, existingContainer(node, found)) ?? node.advertise;
+    const address = currentAddress(node, existingContainer(node, found));
     return [{ host: node.host, datacenter: node.datacenter, leader: addressOf(found.agent.leader), address }];
   });
   return [...groupBy(servers, ({ datacenter }) => datacenter).values()].flatMap((all) => {

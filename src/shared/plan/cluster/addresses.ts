@@ -18,6 +18,10 @@ export function formerAddress(node: DesiredNode, existing: ContainerFacts | unde
     : undefined;
 }
 
+/** Returns the address at which the cluster knows a node before the plan is applied. */
+export const currentAddress = (node: DesiredNode, existing: ContainerFacts | undefined): string =>
+  formerAddress(node, existing) ?? canonicalAddress(node.advertise);
+
 const wanOption = (command: readonly string[]): string | undefined =>
   parseAgentCommand(command).findLast(({ name }) => name === 'advertise-wan')?.value;
 

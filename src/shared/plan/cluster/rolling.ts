@@ -4,7 +4,7 @@ import type { DesiredNode } from '../../desired/types.js';
 import { commandLine } from '../../shell/quote.js';
 import { asAgent, type Message, msg } from '../../text/index.js';
 import type { Topology } from '../../topology/types.js';
-import { addressOf, canonicalAddress } from '../../values/index.js';
+import { addressOf } from '../../values/index.js';
 import type { PlanBuilder } from '../builder.js';
 import type { Facts } from '../facts.js';
 import { versionToCome } from '../host/image.js';
@@ -12,7 +12,7 @@ import type { Leadership, NodeWork } from '../host/work.js';
 import { runsServer } from '../server-data.js';
 import { traitsOf } from '../step-kinds.js';
 import type { Step } from '../types.js';
-import { formerAddress } from './addresses.js';
+import { currentAddress } from './addresses.js';
 import { leadershipOf } from './leadership.js';
 import { addGatedFiles } from './restart-files.js';
 import { addLeaveOfAddress, addStepDown } from './stepping-down.js';
@@ -30,7 +30,7 @@ export function inRestartOrder(works: readonly NodeWork[]): NodeWork[] {
     if (node.role === 'client') return 3;
     // Docker reports a container in a restart loop as running.
     if (existing?.running === false || existing?.restarting === true) return 0;
-    if (leaders.has(formerAddress(node, existing) ?? canonicalAddress(node.advertise))) return 2;
+    if (leaders.has(currentAddress(node, existing))) return 2;
     return agent === undefined || agent.leader === '' ? 0 : 1;
   };
   return [...works].sort((a, b) => rank(a) - rank(b));
@@ -103,9 +103,7 @@ export function addReplacements(
       if (work.turn !== undefined) addGatedFiles(lane, work.turn, gate);
       work.beforeReplace?.(lane, gate);
       const movesServer = move !== undefined && runsServer(existing) && node.role === 'server';
-      const from = movesServer
-        ? (formerAddress(node, existing) ?? canonicalAddress(node.advertise))
-        : undefined;
+      const from = movesServer ? currentAddress(node, existing) : undefined;
       if (live && from !== undefined) addLeaveOfAddress(lane, existing, from, move?.changes ?? [], gate);
       const promoted = live && node.role === 'server' && !runsServer(existing);
       // The old client may still leave on SIGTERM, which would take its services out of the catalog.

@@ -8,7 +8,7 @@ import { msg } from '../../text/index.js';
 import type { Lane } from '../builder.js';
 import type { ContainerFacts } from '../facts.js';
 import type { AddressChange } from './address-types.js';
-import { formerAddress } from './addresses.js';
+import { currentAddress } from './addresses.js';
 
 /** Returns the commands that make the agent in a container leave permanently. */
 export const leaveCommands = (container: string): readonly string[] => [
@@ -18,8 +18,8 @@ export const leaveCommands = (container: string): readonly string[] => [
 
 /** Adds the step that takes a server out of Raft before it is recreated as a client. */
 export function addStepDown(lane: Lane, existing: ContainerFacts, needs: readonly string[]): void {
-  const { node: member, advertise, datacenter } = lane.node;
-  const address = formerAddress(lane.node, existing) ?? advertise;
+  const { node: member, datacenter } = lane.node;
+  const address = currentAddress(lane.node, existing);
   const { id, name } = existing;
   lane.add(
     { kind: 'leave', datacenter, member, address, server: true, container: { id, name } },
