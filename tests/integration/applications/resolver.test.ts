@@ -12,6 +12,7 @@ import { english } from '../../../src/shared/text/index.js';
 import { faultsOf } from '../../incidents/verdict.js';
 import { failedLookups, LIBRARIES, type Lookup, watcher } from '../../lookups/programs.mjs';
 import { OUTSIDE_ADDRESS, OUTSIDE_NAME, TAKE_OUTSIDE_LOG } from '../../lookups/upstream.mjs';
+import { hasFailover } from '../support/failover.js';
 import { type Applied, CONSUL, operationsOn, runChange, statusOf, until } from '../support/range.js';
 import {
   AGENT,
@@ -53,9 +54,7 @@ async function leakedNames(): Promise<string[]> {
   return logs.flatMap((log) => log.split('\n')).filter((name) => name.endsWith('.consul'));
 }
 
-/** Without a registry or a current `coredns` in PATH, the hosts run CoreDNS 1.8. */
-const hasFailover = async (): Promise<boolean> =>
-  !(await cluster.run(CLIENT, `docker inspect -f '{{.Config.Env}}' ${RESOLVER}`)).includes('FAILOVER');
+const canFailOver = () => hasFailover(cluster.topology, CLIENT, (host, script) => cluster.run(host, script));
 
 const signalUpstream = (signal: string) => cluster.run(CLIENT, `systemctl kill -s ${signal} outside-dns`);
 
@@ -132,7 +131,7 @@ describe('a cluster whose containers ask the agent and the upstream', () => {
       // A client's agent still can afterwards. An old CoreDNS then asks no other agent, and glibc does not ask again.
       const excused = failed
         .filter((lookup) => host === CLIENT && during(servers, lookup))
-        .slice(0, (await hasFailover()) ? 0 : servers.length);
+        .slice(0, (await canFailOver()) ? 0 : servers.length);
       expect.soft(failed, JSON.stringify({ restarts, servers, switchedAt })).toEqual(excused);
     }
     expect(codes(result.plan)).toContain('resolver-short-names');
@@ -309,7 +308,7 @@ describe('while Consul changes', () => {
         [...names, unlabeled].map((name) => cluster.lookUp(CLIENT, 'musl', [name])),
       );
       // Only a CoreDNS with failover gives last answers.
-      const labeled = (await hasFailover()) ? 'found' : 'try-again';
+      const labeled = (await canFailOver()) ? 'found' : 'try-again';
       expect(outcomes(lookups.flat())).toEqual([labeled, labeled, 'found', 'try-again']);
       expect((await cluster.ask(CLIENT, unlabeled)).status).toBe('SERVFAIL');
       expect(await leakedNames()).toEqual([]);
@@ -371,7 +370,7 @@ describe('a running resolver', { timeout: LONG_MS }, () => {
   });
 
   it('fails no lookup while the first upstream server fails or is silent', async ({ skip }) => {
-    if (!(await hasFailover())) skip('this CoreDNS has no failover');
+    if (!(await canFailOver())) skip('this CoreDNS has no failover');
     await cluster.apply(cluster.withDns({ upstream: UPSTREAMS.map((host) => cluster.address(host)) }));
     for (const [begin, end] of [
       ['USR1', 'USR1'],

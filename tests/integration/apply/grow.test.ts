@@ -10,7 +10,7 @@ import { hasFailover } from '../support/failover.js';
 import { serving } from '../support/internet.js';
 import { namesFound, STOP_OUTSIDE, startOutside } from '../support/names.js';
 import { bareHosts, CONSUL, firstNodes, range, rangeDocument, rootScript, until } from '../support/range.js';
-import { HOSTS, publicAddress } from '../support/rented.js';
+import { firstAddress, HOSTS, publicAddress } from '../support/rented.js';
 import { afterEarlierTests } from '../support/steps.js';
 
 withSteadyLeader();
@@ -22,7 +22,7 @@ const GROWING_MS = 600_000;
 /** Looks the name up before each request, and repeats neither. It ends after half an hour at the latest. */
 const CALLING = `end=$(($(date +%s) + 1800))
   while [ $(date +%s) -lt $end ]; do
-    address=$(nslookup -type=a ${DATABASE} | sed -n "/^Name:/{n;s/^Address: *//p}")
+    address=$(${firstAddress(DATABASE)})
     if [ -z "$address" ]; then echo "no address at $(date +%T)"
     elif timeout 5 wget -qO /dev/null http://$address:${PORT}/hostname; then echo reached
     else echo "no connection at $(date +%T)"

@@ -4,7 +4,7 @@ import type { Topology } from '../../../src/shared/topology/types.js';
 import { onRented } from './rented.js';
 
 /** Returns whether a host's resolver can replace a failed answer with that of another agent, or with a last answer. */
-export async function hasFailover({ id }: Topology, host: string): Promise<boolean> {
-  const environment = await onRented(host, `docker inspect -f '{{.Config.Env}}' ${resolverName(id)}`);
+export async function hasFailover({ id }: Topology, host: string, run = onRented): Promise<boolean> {
+  const environment = await run(host, `docker inspect -f '{{.Config.Env}}' ${resolverName(id)}`);
   return !environment.includes('RAFTYARD_FAILOVER=');
 }

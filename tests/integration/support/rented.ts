@@ -80,14 +80,18 @@ export async function expectNoChange(topology: Topology, secrets: ClusterSecrets
   expect(plan.steps.filter(changesHost).map(({ title }) => english(title))).toEqual([]);
 }
 
-/** Requests a page from a service by its name, in a container. BusyBox in some images resolves names only with nslookup. */
+/** Returns a command that prints the first address of a name. BusyBox in some images resolves names only with nslookup. */
+export const firstAddress = (name: string): string =>
+  `nslookup -type=a ${name} | sed -n "s/^Address: *\\([0-9.]*\\)$/\\1/p" | head -n 1`;
+
+/** Requests a page from a service by its name, in a container. */
 export async function callByName(
   host: string,
   container: string,
   name: string,
   port: number,
 ): Promise<'answered' | 'unresolved' | 'unanswered'> {
-  const request = `address=$(nslookup -type=a ${name} | sed -n "s/^Address: *\\([0-9.]*\\)$/\\1/p" | head -n 1)
+  const request = `address=$(${firstAddress(name)})
     if [ -z "$address" ]; then echo unresolved; else timeout 3 wget -qO- http://$address:${port}/passwd; fi`;
   const output = await onRented(host, `docker exec ${container} sh -c '${request}' || true`);
   if (output === 'unresolved') return output;
