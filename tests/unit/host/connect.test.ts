@@ -195,10 +195,22 @@ describe('a server at its connection limit', () => {
 });
 
 describe('a renewal of the session’s keys', () => {
+  /** Sends the packets of one turn together, as OpenSSH does. Some then arrive while the host key is being verified. */
+  function batching(socket: Socket): Socket {
+    const write = socket.write.bind(socket);
+    socket.write = (data: Uint8Array) => {
+      socket.cork();
+      setImmediate(() => socket.uncork());
+      return write(data);
+    };
+    return socket;
+  }
+
   /** Logs in, and lets the server renew the keys with this host key. Resolves with what the server sees next. */
   async function renewWith(hostKey: string): Promise<'renewed' | 'closed'> {
     const server = new ssh2.Server({ hostKeys: [keys.ed25519.private] });
-    servers.push(server);
+    const listener = createServer((socket) => server.injectSocket(batching(socket)));
+    servers.push(listener);
     const session = new Promise<ssh2.Connection>((resolve) =>
       server.once('connection', (client) => {
         client.on('error', () => undefined);
@@ -206,21 +218,23 @@ describe('a renewal of the session’s keys', () => {
         resolve(client);
       }),
     );
-    await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
+    await new Promise<void>((resolve) => listener.listen(0, '127.0.0.1', resolve));
     // The user would accept any key, and is not asked again.
     const asked = vi.fn(() => Promise.resolve(true));
-    await connector({ prompts: person(asked) }).connect(host((server.address() as AddressInfo).port));
+    await connector({ prompts: person(asked) }).connect(host((listener.address() as AddressInfo).port));
     const client = await session;
     const { _protocol } = client as unknown as { _protocol: { _hostKeys: Record<string, unknown> } };
     _protocol._hostKeys['ssh-ed25519'] = ssh2.utils.parseKey(hostKey);
     const outcome = await new Promise<'renewed' | 'closed'>((resolve) => {
       client.once('close', () => resolve('closed'));
-      client.rekey(() => resolve('renewed'));
+      // The second renewal shows that the connection has survived the first.
+      client.rekey(() => setImmediate(() => client.rekey(() => resolve('renewed'))));
     });
     expect(asked).toHaveBeenCalledOnce();
     return outcome;
   }
 
+  // ssh2 2.1.0 parses those early packets again at a renewal, so package.json keeps it at 2.0.
   it('succeeds with the host key of the login', async () => {
     expect(await renewWith(keys.ed25519.private)).toBe('renewed');
   });
