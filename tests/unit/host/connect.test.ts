@@ -195,6 +195,8 @@ describe('a server at its connection limit', () => {
 });
 
 describe('a renewal of the session’s keys', () => {
+  type Renewal = 'renewed' | 'closed';
+
   /** Sends the packets of one turn together, as OpenSSH does. Some then arrive while the host key is being verified. */
   function batching(socket: Socket): Socket {
     const write = socket.write.bind(socket);
@@ -207,7 +209,7 @@ describe('a renewal of the session’s keys', () => {
   }
 
   /** Logs in, and lets the server renew the keys with this host key. Resolves with what the server sees next. */
-  async function renewWith(hostKey: string): Promise<'renewed' | 'closed'> {
+  async function renewWith(hostKey: string): Promise<Renewal[]> {
     const server = new ssh2.Server({ hostKeys: [keys.ed25519.private] });
     const listener = createServer((socket) => server.injectSocket(batching(socket)));
     servers.push(listener);
@@ -225,22 +227,23 @@ describe('a renewal of the session’s keys', () => {
     const client = await session;
     const { _protocol } = client as unknown as { _protocol: { _hostKeys: Record<string, unknown> } };
     _protocol._hostKeys['ssh-ed25519'] = ssh2.utils.parseKey(hostKey);
-    const outcome = await new Promise<'renewed' | 'closed'>((resolve) => {
-      client.once('close', () => resolve('closed'));
-      // The second renewal shows that the connection has survived the first.
-      client.rekey(() => setImmediate(() => client.rekey(() => resolve('renewed'))));
-    });
+    const closed = new Promise<Renewal>((resolve) => client.once('close', () => resolve('closed')));
+    const renew = () =>
+      Promise.race([closed, new Promise<Renewal>((resolve) => client.rekey(() => resolve('renewed')))]);
+    const outcomes = [await renew()];
+    // Only a second renewal shows that the connection has survived the first.
+    if (outcomes[0] === 'renewed') outcomes.push(await renew());
     expect(asked).toHaveBeenCalledOnce();
-    return outcome;
+    return outcomes;
   }
 
   // ssh2 2.1.0 parses those early packets again at a renewal, so package.json keeps it at 2.0.
   it('succeeds with the host key of the login', async () => {
-    expect(await renewWith(keys.ed25519.private)).toBe('renewed');
+    expect(await renewWith(keys.ed25519.private)).toEqual(['renewed', 'renewed']);
   });
 
   it('ends the connection with another host key', async () => {
-    expect(await renewWith(newKeyPair().private)).toBe('closed');
+    expect(await renewWith(newKeyPair().private)).toEqual(['closed']);
   });
 });
 
