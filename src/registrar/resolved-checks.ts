@@ -45,10 +45,11 @@ const unconfirmedCheck = (id: string): CheckDefinition => ({
 
 /**
  * While a check stays critical, the agent delays a new output by minutes, but not if the notes change. A check has these until it has asked
- * its new target, so that the catalog shows the real error instead of the redirect.
+ * its new target, so that the catalog shows the real error instead of the redirect, or of a connection refused during the start.
  */
 const NOTES = 'The registrar has followed a redirect.';
 const REDIRECT_OUTPUT = /^HTTP \S+ \S+ 3\d\d\b/;
+const RESPONSE_OUTPUT = /^HTTP \S+ \S+ \d{3}\b/;
 
 const isSameCheck = (a: HttpCheck, b: HttpCheck): boolean => JSON.stringify(a) === JSON.stringify(b);
 
@@ -141,11 +142,13 @@ export class ResolvedChecks {
 
   /** Returns a service with its resolved check; the same object if that is the labeled one. @param output the check's latest */
   aimed(service: ServiceDefinition, output = ''): ServiceDefinition {
-    const { resolution, labeled } = this.#entries.get(service.ID) ?? {};
+    const { resolution, labeled, isServing } = this.#entries.get(service.ID) ?? {};
     if (resolution === undefined) return service;
     const wouldLeave = this.#followsRedirects && resolution.outcome === 'endless';
     if (resolution.check === labeled && !wouldLeave) return service;
-    const hidesError = ['fails', 'missing'].includes(resolution.outcome) && REDIRECT_OUTPUT.test(output);
+    const awaitsResponse = !isServing && !resolution.isSilent && !RESPONSE_OUTPUT.test(output);
+    const isOutdated = awaitsResponse || REDIRECT_OUTPUT.test(output);
+    const hidesError = ['fails', 'missing'].includes(resolution.outcome) && isOutdated;
     const resolved = {
       ...resolution.check,
       ...(wouldLeave ? { Interval: NEVER } : {}),

@@ -153,6 +153,9 @@ describe.skipIf(process.platform === 'win32')('the registrar’s checks', () => 
       pages = { '/': '/login', '/login': 500 };
       expect(await notesAt('HTTP GET http://10.0.0.1:8080/: 302 Found Output: ')).toBeDefined();
       expect(await notesAt('HTTP GET http://10.0.0.1:8080/login: 500 Error Output: ')).toBeUndefined();
+      // The registrar can find the target before the agent has had any response.
+      expect(await notesAt('Get "http://10.0.0.1:8080/": connect: connection refused')).toBeDefined();
+      expect(await notesAt('')).toBeDefined();
     });
 
     it('keep the target through a restart of the registrar, also in a slow moment', async () => {
