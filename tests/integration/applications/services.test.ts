@@ -13,6 +13,7 @@ import type { LiveEvent, LookupResult } from '../../../src/shared/live/index.js'
 import { NOT_SECURED, readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
 import { temporaryFolder } from '../../support/temporary.js';
+import { plainConfigFiles } from '../support/config-files.js';
 import { STOP_WEB, startWeb } from '../support/names.js';
 import {
   applyTo,
@@ -192,9 +193,7 @@ describe('a service with an http check', () => {
     expect(summary.failed).toEqual([]);
     expect(await catalog(plain, 'web')).toEqual([]);
     expect(await catalog(plain, 'cache')).toEqual([]);
-    expect(await rootScript(plain, HOST, 'LC_ALL=C ls /opt/consul/config')).toBe(
-      'raftyard-node.json\nraftyard.json',
-    );
+    expect(await rootScript(plain, HOST, 'LC_ALL=C ls /opt/consul/config')).toBe(plainConfigFiles());
     expect(await startedAt(plain)).toBe(before);
     expect(await changesLeft(plain)).toBe(0);
   });

@@ -9,6 +9,7 @@ import { readServiceFile } from '../../../src/shared/topology/agent-config/paste
 import type { ConsulConfig } from '../../../src/shared/topology/agent-config/values.js';
 import { addServices, readTopology, serialiseTopology } from '../../../src/shared/topology/index.js';
 import type { Topology } from '../../../src/shared/topology/types.js';
+import { plainConfigFiles } from '../support/config-files.js';
 import {
   applyTo,
   bareHosts,
@@ -178,7 +179,7 @@ describe('a secured agent with config', () => {
     const { config: _, ...plain } = cluster;
     await applied(plain);
     expect(await put()).toBe(200);
-    expect(await sh('LC_ALL=C ls /opt/consul/config')).toBe('raftyard-node.json\nraftyard.json');
+    expect(await sh('LC_ALL=C ls /opt/consul/config')).toBe(plainConfigFiles());
     await applied(cluster);
   }, 400_000);
 
